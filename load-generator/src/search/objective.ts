@@ -1,6 +1,6 @@
 import type { LatencySummary } from '../counting/latency-histogram.ts'
 import { findHighestPercentile, type KindPercentiles } from '../result/latency-shape.ts'
-import { formatRate } from '../result/number-text.ts'
+import { formatPercent, formatRate } from '../result/number-text.ts'
 
 /**
  * The latency and commit share that a trial must meet for its rate to count as sustained. A limit
@@ -11,6 +11,12 @@ export interface Objective {
   readonly p99MaxMs: number | null
   /** The least share of the offered transactions that must commit while they are offered. */
   readonly committedShareMin: number
+}
+
+/** A shard that fell behind, and the share of its payers' transactions that it kept up with. */
+export interface ShardShortfall {
+  readonly shard: number
+  readonly share: number
 }
 
 /** The measurements of one trial: a period of load at one rate. */
@@ -24,6 +30,8 @@ export interface TrialFigures {
   readonly backlogPerSecond: number
   /** The share of the offered transactions that commit, if some were overdue or far behind. */
   readonly committedShare?: number
+  /** The shard that fell behind fastest; absent if all kept up. */
+  readonly slowestShard?: ShardShortfall | undefined
   /** Mean time between blocks; absent if none was seen. */
   readonly blockIntervalMs?: number | null
   readonly generatorReasons: readonly string[]
@@ -58,11 +66,19 @@ export function checkTrial(objective: Objective, figures: TrialFigures): TrialOu
 
 /** The reason why a trial's load was not carried; null if it was. */
 function describeOverload(objective: Objective, figures: TrialFigures): string | null {
-  const { backlogPerSecond, committedShare = 1, lost, overflowed = 0 } = figures
+  const {
+    backlogPerSecond,
+    committedShare = 1,
+    slowestShard: slowest,
+    lost,
+    overflowed = 0,
+  } = figures
   if (backlogPerSecond > 0) return `the backlog grows by ${formatRate(backlogPerSecond)}/s`
   if (overflowed > 0) return 'an outbox was full'
   if (committedShare < objective.committedShareMin)
     return `${(100 * committedShare).toFixed(1)} % of the offered transactions commit`
+  if (slowest !== undefined)
+    return `shard ${slowest.shard} keeps up with only ${formatPercent(slowest.share)} of its load`
   if (lost > 0) return `${lost} transactions got no outcome in time`
   return figures.feeRise ?? null
 }

@@ -49,6 +49,8 @@ export interface SearchOptions {
 export interface SearchState {
   readonly options: SearchOptions
   readonly trials: readonly Trial[]
+  /** For each trial, the rate that its commits suggest as the capacity if it was an overload. */
+  readonly capacities: readonly number[]
   /**
    * The shortest block interval of a search's trials so far, as overload slows blocks; null before
    * the first trial.
@@ -72,12 +74,14 @@ const RAMP_FACTOR = 2
 const PROBE_MIN = { ms: 4_000, transactions: 2_000 }
 /** The share of a probe's load by which its commits may fall short: one late block of many. */
 const PROBE_SHORTFALL_MAX = 0.08
+/** The share by which they may fall short just because the latency is rising to its level. */
+const PROBE_SHORTFALL_UNCLEAR_MAX = 0.3
 /** The most trials that aim at an estimate before the search bisects. */
 const AIMED_TRIALS_MAX = 3
 
 /** The state of a search before its first trial. */
 export function startSearch(options: SearchOptions): SearchState {
-  return { options, trials: [], blockIntervalMs: null }
+  return { options, trials: [], capacities: [], blockIntervalMs: null }
 }
 
 /** The longest block interval for which trials are lengthened. */
@@ -117,6 +121,12 @@ function isUnproven({ purpose, outcome }: Tried): boolean {
   return purpose === 'probe' && outcome === 'met'
 }
 
+function hasFailedAbove(trials: readonly Tried[], rate: number): boolean {
+  return trials.some(
+    (one) => one.rate > rate && (one.outcome === 'missed' || one.outcome === 'generatorLimited'),
+  )
+}
+
 /**
  * Finds the highest rate that a search's trials sustained, and the rates above it that they did
  * not, the lowest first.
@@ -131,10 +141,12 @@ export function findSearchRateBounds(trials: readonly Tried[]) {
     const { outcome, isOnlySlow = false } = latest
     const count = (...answers: readonly Trial['outcome'][]): number =>
       own.filter((trial) => answers.includes(trial.outcome) && !isUnproven(trial)).length
-    // A late trial is repeated at once, so it takes a third to show that the lateness lasts.
+    // A late trial is repeated at once. Unless a higher rate has failed too, it takes a third to
+    // show that the lateness lasts.
+    const lateMin = hasFailedAbove(trials, rate) ? 2 : 3
     const isSettled =
       (outcome === 'met' ? count('met') : count('met', 'missed')) >= 2 ||
-      count('generatorLimited') >= 3
+      count('generatorLimited') >= lateMin
     return [{ rate, outcome, isSettled, isOnlySlow, isOnlyProbed: isUnproven(latest) }]
   })
   rates.sort((a, b) => a.rate - b.rate)
@@ -248,7 +260,10 @@ function chooseTrial(state: SearchState): PlannedTrial | null {
   if (carried?.isOnlyProbed === true && trials.length >= options.trialsMax - 1)
     return { rate: carried.rate, purpose: 'confirm' }
   const isFirstLate = last.outcome === 'generatorLimited' && trials.at(-2)?.rate !== last.rate
-  if (last.outcome === 'unclear' || isFirstLate) return { rate: last.rate, purpose: last.purpose }
+  if (last.outcome === 'unclear' && last.purpose === 'probe')
+    return { rate: last.rate, purpose: 'ramp' }
+  if (last.outcome === 'unclear' || (isFirstLate && !isOverload(last)))
+    return { rate: last.rate, purpose: last.purpose }
   const beyondBurst = findRateAboveLatencyMiss(trials, rateMax)
   // A probe has a shorter warm-up, so it may meet a burst that a full trial does not.
   if (beyondBurst !== null) return { rate: beyondBurst, purpose: 'ramp' }
@@ -271,22 +286,37 @@ function planDoubling(state: SearchState, rate: number): PlannedTrial {
   return isShorter && !isLast ? probe : { rate, purpose: 'ramp' }
 }
 
+/**
+ * Whether a trial has shown what testnet and generator can commit at most. A generator that shares
+ * its cores with the validators is late in every overload.
+ */
+function isOverload({ outcome, isOnlySlow, rate, committedPerSecond }: Trial): boolean {
+  if (outcome === 'generatorLimited') return committedPerSecond < (1 - PROBE_SHORTFALL_MAX) * rate
+  return outcome === 'missed' && isOnlySlow !== true
+}
+
 /** Plans a trial that narrows the gap between the highest carried rate and the next one tried. */
-function planNarrowing({ trials, options }: SearchState, low: Bound, high: Bound): PlannedTrial {
+function planNarrowing(
+  { trials, capacities, options }: SearchState,
+  low: Bound,
+  high: Bound,
+): PlannedTrial {
   const middle = { rate: Math.round(Math.sqrt(low.rate * high.rate)), purpose: 'narrow' } as const
   const [overloaded] = trials
-    .filter(({ rate, outcome }) => rate >= high.rate && outcome === 'missed')
-    .filter(({ isOnlySlow }) => isOnlySlow !== true)
+    .filter((trial) => trial.rate >= high.rate && isOverload(trial))
     .toSorted((a, b) => a.rate - b.rate)
-  if (overloaded === undefined) return middle
-  const capacity = overloaded.committedPerSecond
+  const capacity = overloaded && capacities[trials.indexOf(overloaded)]
+  if (capacity === undefined) return middle
   if (low.isOnlyProbed && capacity < low.rate) return { rate: low.rate, purpose: 'confirm' }
   const step = 1 + options.precision
   // Some chains commit much less under overload than they can carry.
   if (capacity * step ** 2 < low.rate) return middle
   const narrowing = trials.slice(trials.findLastIndex(({ purpose }) => purpose === 'probe') + 1)
-  if (narrowing.filter(({ purpose }) => purpose === 'narrow').length >= AIMED_TRIALS_MAX)
-    return middle
+  if (narrowing.filter(({ purpose }) => purpose === 'narrow').length >= AIMED_TRIALS_MAX) {
+    // A rate at the capacity has been carried, so the limit is likely to be just above it.
+    const near = capacity <= low.rate ? Math.ceil(low.rate * step ** 2) : Infinity
+    return { ...middle, rate: Math.min(middle.rate, near) }
+  }
   // Either of these closes the gap, if the capacity lies on its near side.
   const least = Math.max(low.rate + 1, Math.floor(low.rate * step))
   const most = Math.min(high.rate - 1, Math.ceil(high.rate / step))
@@ -321,15 +351,27 @@ export function recordSearchTrial(
     backlogPerSecond: figures.backlogPerSecond,
     ...judged,
   }
-  return { ...state, trials: [...state.trials, entry], blockIntervalMs }
+  const { committedPerSecond, offeredPerSecond, slowestShard } = figures
+  const capacity = Math.min(
+    committedPerSecond,
+    slowestShard ? slowestShard.share * offeredPerSecond : Infinity,
+  )
+  const capacities = [...state.capacities, capacity]
+  return { ...state, trials: [...state.trials, entry], capacities, blockIntervalMs }
 }
 
 /** Checks a probe. It is too short for a trend of the lag, so its commits show an overload. */
 function checkProbe(objective: Objective, figures: TrialFigures): TrialOutcome {
-  const shortfall = figures.offeredPerSecond - figures.committedPerSecond
-  const isSlight = shortfall <= PROBE_SHORTFALL_MAX * figures.offeredPerSecond
-  const judged = checkTrial(objective, { ...figures, backlogPerSecond: isSlight ? 0 : shortfall })
-  return judged.outcome === 'met' ? { ...judged, reason: 'no overload in a short probe' } : judged
+  const { offeredPerSecond, committedPerSecond, slowestShard } = figures
+  const shortfall = offeredPerSecond - committedPerSecond
+  const isShardSlight = 1 - (slowestShard?.share ?? 1) <= PROBE_SHORTFALL_MAX
+  const others = { ...figures, slowestShard: isShardSlight ? undefined : slowestShard }
+  const judged = checkTrial(objective, { ...others, backlogPerSecond: 0 })
+  if (shortfall <= PROBE_SHORTFALL_MAX * offeredPerSecond)
+    return judged.outcome === 'met' ? { ...judged, reason: 'no overload in a short probe' } : judged
+  if (judged.outcome === 'met' && shortfall <= PROBE_SHORTFALL_UNCLEAR_MAX * offeredPerSecond)
+    return { outcome: 'unclear', reason: 'too short to tell an overload from a rising latency' }
+  return checkTrial(objective, { ...others, backlogPerSecond: shortfall })
 }
 
 function checkTrialLength(trialMs: number, blockIntervalMs: number): TrialOutcome | null {

@@ -99,3 +99,17 @@ test('a signed file that the first trial would use up is refused before the star
   assert.deepEqual(pathsWith(200), ['spec.workload.file'])
   assert.deepEqual(pathsWith(400), [])
 })
+
+test('a search finds the limit of one slow shard among many', async (t) => {
+  useSimulatedTime(t)
+  const shards = 32
+  const slow = { shard: 7, fromMs: -1, untilMs: Infinity, capacity: 50 }
+  const chain = idealChain({ blockMs: 100, seed: 1, shards, slowdowns: [slow] })
+  // As late a limit on latency as such a testnet has by default.
+  const spec = SearchSpec.parse({ rateMin: 600, p99Max: '5200ms', overload: false })
+  const options = { ...idealOptions(1, shards), ...planSearch(resolveSearchRequest(spec)) }
+  const { search } = await findKnee(chain, options)
+  const share = (search?.knee?.value ?? 0) / (shards * slow.capacity)
+  assert.ok(share > 0.9 && share < 1.05, `${share}`)
+  assert.match(search?.endedBecause ?? '', /shard 7 keeps up with only/)
+})

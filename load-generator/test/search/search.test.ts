@@ -259,6 +259,33 @@ test('a search reaches a high rate by short probes, and needs at most five full 
   }
 })
 
+test('a generator that is late in every overload costs a search no more full trials', () => {
+  for (let capacity = 13_500; capacity < 23_000; capacity += 500) {
+    const { state, step } = searchedBy((rate) => rate > capacity, capacity)
+    const value = step.knee?.value ?? 0
+    assert.equal(step.limit, 'generator')
+    assert.ok(value <= capacity && value > capacity / 1.05, `${value} of ${capacity}`)
+    const full = state.trials.filter(({ forMs }) => forMs === OPTIONS.trialMs)
+    assert.ok(full.length <= 1 + 5, `${capacity}: ${full.map(({ rate }) => rate).join()}`)
+  }
+})
+
+test('a probe that falls short while its latency settles is repeated at full length', () => {
+  let state = startSearch({ ...OPTIONS, rateMax: 1_000_000 })
+  let step = planSearchStep(state)
+  for (; step.kind === 'trial'; step = planSearchStep(state)) {
+    const { rate, purpose } = step
+    const isSettling = purpose === 'probe' && rate === 25_600
+    const committedPerSecond = isSettling ? 20_000 : Math.min(rate, 34_000)
+    const backlogPerSecond = rate - committedPerSecond
+    const figures = { ...GOOD, offeredPerSecond: rate, committedPerSecond, backlogPerSecond }
+    state = recordSearchTrial(state, { rate, purpose, fromMs: 0 }, figures)
+  }
+  const full = state.trials.filter(({ forMs }) => forMs === OPTIONS.trialMs).map(({ rate }) => rate)
+  assert.deepEqual(full.slice(0, 2), [200, 25_600])
+  assert.ok(full.length <= 6 && (step.knee?.value ?? 0) > 34_000 / 1.05, full.join())
+})
+
 test('no rate counts by a probe, even on a chain that carries every short load', () => {
   for (let trialsMax = 2; trialsMax <= 24; trialsMax++) {
     let state = startSearch({ ...OPTIONS, trialsMax })
