@@ -19,6 +19,7 @@ import { BenchError } from './bench-error.ts'
 import { type BenchResult, spreadOf } from './bench-result.ts'
 import { type Cell, cellText, spreadText } from './cell-text.ts'
 import { OUR_SYSTEM } from './peers/round.ts'
+import { platformQuestions, type ScaleFigures } from './platform-questions.ts'
 import type { Summary } from './recording.ts'
 import type { Section } from './sections.ts'
 
@@ -28,6 +29,8 @@ export interface Written {
   readonly runs: readonly NamedResult[]
   /** The results of its benches. */
   readonly benches: readonly BenchResult[]
+  /** The results of its scale runs, which it writes into the folder `scale`. */
+  readonly scales: readonly ScaleFigures[]
 }
 
 /** A section of the benchmarks page. */
@@ -407,4 +410,5 @@ export const questions: readonly Question[] = [
     ],
     tabulate: tabulatePauses,
   },
+  ...platformQuestions,
 ]

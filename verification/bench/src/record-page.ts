@@ -1,7 +1,6 @@
 import { PROJECT_ROOT, formatColumns } from '@shardnet/cli'
 import { listRunDoubts, LoadResult } from '@shardnet/load-generator'
 import { findRunMetric } from '@shardnet/load-generator/report'
-import { must } from '@shardnet/protocol/primitives'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { copyFileSync, globSync, readFileSync } from 'node:fs'
@@ -10,8 +9,9 @@ import { join } from 'node:path'
 import { BenchError } from './bench-error.ts'
 import { BenchResult } from './bench-result.ts'
 import { benchHome } from './bench-testnet.ts'
+import { ScaleFigures } from './platform-questions.ts'
 import { type Question, questions, type Written } from './questions.ts'
-import { committedHead, refuseUnreliable, saveRecording } from './record.ts'
+import { committedHead, describeOccasion, refuseUnreliable, saveRecording } from './record.ts'
 import type { Recording } from './recording.ts'
 import { launch } from './source-tree.ts'
 import { OTHERS_SHARE_MAX } from './window.ts'
@@ -79,14 +79,16 @@ export async function runScript<Used>(
     const runs = globSync('**/result.json', { cwd: folder })
       .map((name) => ({ name, result: LoadResult.parse(read(name)) }))
       .sort((a, b) => a.result.startedAt.localeCompare(b.result.startedAt))
-    if (shell.exitCode !== 0 || runs.length === 0)
+    const list = (pattern: string) => globSync(pattern, { cwd: folder }).map(read)
+    const benches = list('*.json').map((each) => BenchResult.parse(each))
+    const scales = list('scale/*.json').map((each) => ScaleFigures.parse(each))
+    if (shell.exitCode !== 0 || runs.length + benches.length + scales.length === 0)
       throw new BenchError(`this failed: ${script.join('\n')}`)
     // A sweep goes on after a run without a result.
     for (const table of globSync('*/sweep.csv', { cwd: folder }))
       if (readFileSync(join(folder, table), 'utf8').includes(',error,'))
         throw new BenchError(`a run of ${table} has no result`)
-    const benches = globSync('*.json', { cwd: folder }).map((file) => BenchResult.parse(read(file)))
-    return use({ runs, benches }, folder)
+    return use({ runs, benches, scales }, folder)
   } catch (error) {
     if (!(error instanceof BenchError)) throw error
     isKept = true
@@ -111,13 +113,10 @@ export function makeRecording(
       listDoubts(result).map((why) => `${name}: ${why}`),
     ),
   ])
-  const { startedAt, configuration } = must(written.runs[0], 'a script has a result').result
-  const fact = (wanted: string) => configuration.facts.find(({ name }) => name === wanted)?.value
   return {
     command: script.join('\n'),
     commit,
-    date: startedAt.slice(0, 10),
-    machine: `${fact('processor')}, Node ${fact('Node.js')}`,
+    ...describeOccasion(),
     ...tabulate(written),
     notes: [],
   }

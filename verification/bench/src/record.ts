@@ -1,4 +1,4 @@
-import { InputError, PROJECT_ROOT } from '@shardnet/cli'
+import { collectRunFacts, InputError, PROJECT_ROOT } from '@shardnet/cli'
 import { writeFileSync } from 'node:fs'
 import { must } from '@shardnet/protocol/primitives'
 import { BenchError } from './bench-error.ts'
@@ -25,6 +25,16 @@ export function committedHead(root = PROJECT_ROOT): string {
   throw new InputError([`--record: expected committed sources, got a change of ${changed}`])
 }
 
+/** Today's date and this machine, as a recording names them. */
+export function describeOccasion(): Pick<Recording, 'date' | 'machine'> {
+  const facts = collectRunFacts({})
+  const fact = (wanted: string) => facts.find(({ name }) => name === wanted)?.value
+  return {
+    date: new Date().toISOString().slice(0, 10),
+    machine: `${fact('processor')}, Node ${fact('Node.js')}`,
+  }
+}
+
 /** Replaces the recording of one section, and returns its file. */
 export function saveRecording(name: string, recording: Recording): string {
   const file = recordingFile(name)
@@ -46,25 +56,17 @@ export function record(command: MeasureCommand, result: BenchResult, commit: str
     benchSections
       .filter((section) => (section.bench ?? section.name) === bench)
       .map(({ name, shown }) => {
-        const made = summarizeBench(must(shown, 'its section has a table'), result)
-        return saveRecording(name, { command: commandLineOf(bench, command), commit, ...made })
+        const table = tabulateBench(must(shown, 'its section has a table'), result)
+        const source = { command: commandLineOf(bench, command), commit, ...describeOccasion() }
+        return saveRecording(name, { ...source, ...table, notes: [] })
       }),
   )
 }
 
-/** Makes the table of a section, with its machine. @throws {BenchError} if it is unreliable. */
-export function summarizeBench(
-  shown: Shown,
-  result: BenchResult,
-): Omit<Recording, 'command' | 'commit'> {
+/** Makes the table of a bench's result. @throws {BenchError} if that is unreliable. */
+export function tabulateBench(shown: Shown, result: BenchResult): Summary {
   refuseUnreliable(result.problems)
-  const fact = (wanted: string) => result.facts.find(({ name }) => name === wanted)?.value
-  return {
-    date: result.startedAt.slice(0, 10),
-    machine: `${fact('processor')}, Node ${fact('Node.js')}`,
-    ...('figures' in shown ? figureTable(shown, result) : groupedTable(shown, result)),
-    notes: [],
-  }
+  return 'figures' in shown ? figureTable(shown, result) : groupedTable(shown, result)
 }
 
 function figureTable({ figures }: FigureColumns, result: BenchResult): Summary {

@@ -116,29 +116,6 @@ export const benchSections: readonly BenchSection[] = [
     },
   },
   {
-    name: 'relay',
-    heading: 'Agents of a program',
-    text: `In a cluster, [agents](../../docs/how-to/program-clusters.md) carry a program's
-      connections over TLS. Four nodes of a tuned CometBFT get half of their highest rate in paired
-      rounds, once with direct links, and once with peers and load behind four agents on loopback.`,
-    shown: {
-      figures: [
-        'relayAddedMs',
-        'relayGigabits',
-        'relayOfferedPerSecond',
-        'relayDirectP50Ms',
-        'relayRateRatio',
-        'relayLatencyRatio',
-        'relayCores',
-        'relayValidatorCores',
-      ],
-    },
-    details: [
-      `**Cores.** The nodes have one half of the machine's cores in both runs, and the agents and the
-      load share the other half. An agent that has to share a busy core with its node costs more.`,
-    ],
-  },
-  {
     name: 'operator',
     heading: 'Operator at scale',
     text: `The operator creates a Testnet on a real control plane with fake nodes, which all share

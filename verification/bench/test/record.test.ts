@@ -9,7 +9,7 @@ import { BENCH_FORMAT, type BenchResult, summarise } from '../src/bench-result.t
 import { git } from '../src/git.ts'
 import { renderBenchmarks } from '../src/page.ts'
 import { comparePeers, listLightFigures, questions } from '../src/questions.ts'
-import { committedHead, summarizeBench } from '../src/record.ts'
+import { committedHead, tabulateBench } from '../src/record.ts'
 import { makeRecording } from '../src/record-page.ts'
 import { loadRecording, type Recording } from '../src/recording.ts'
 import { benchSections } from '../src/sections.ts'
@@ -22,10 +22,7 @@ const result: BenchResult = {
   startedAt: '2030-01-02T03:04:05.000Z',
   repeat: 2,
   benches: ['micro', 'saturation'],
-  facts: [
-    { name: 'Node.js', value: '24.0.0' },
-    { name: 'processor', value: '2 x Some CPU' },
-  ],
+  facts: [],
   figures: summarise([
     { signedCommittedPerSecond: 140, othersShare: 0.02 },
     { signedCommittedPerSecond: 150, othersShare: 0.02 },
@@ -38,25 +35,26 @@ const shownIn = (wanted: string) =>
   benchSections.find(({ name }) => name === wanted)?.shown ?? assert.fail(wanted)
 
 test('repetitions become one row, with median and range', () => {
-  assert.deepEqual(summarizeBench(shownIn('certificates'), result), {
-    date: '2030-01-02',
-    machine: '2 x Some CPU, Node 24.0.0',
+  assert.deepEqual(tabulateBench(shownIn('certificates'), result), {
     columns: ['validators', 'Ed25519 ms', 'BLS ms', 'Ed25519 bytes', 'BLS bytes'],
     rows: [['4', '1.5 (1–2)', '9', '236', '140']],
-    notes: [],
   })
 })
 
 test('a result that is marked as unreliable is refused', () => {
   const lossy = { ...result, problems: ['micro: 3 transactions were lost'] }
-  assert.throws(() => summarizeBench(shownIn('certificates'), lossy), /unreliable: micro: 3/)
+  assert.throws(() => tabulateBench(shownIn('certificates'), lossy), /unreliable: micro: 3/)
   const question = {
     ...(questions[0] ?? assert.fail()),
     tabulate: () => ({ columns: [], rows: [] }),
   }
   const run: LoadResult = { ...exampleResult(), resources: null }
   const record = (changes: Partial<LoadResult>, benches: readonly BenchResult[] = []) =>
-    makeRecording(question, { runs: [{ name: 'a', result: { ...run, ...changes } }], benches }, '')
+    makeRecording(
+      question,
+      { runs: [{ name: 'a', result: { ...run, ...changes } }], benches, scales: [] },
+      '',
+    )
   assert.deepEqual(record({}).notes, [])
   assert.throws(() => record({}, [lossy]), /unreliable: micro/)
   const verdict = { ...run.verdict, kind: 'overloaded' as const, reasons: ['Too much'] }
@@ -71,6 +69,32 @@ test('a result that is marked as unreliable is refused', () => {
   assert.throws(() => record({ resources }), /unreliable: a: other processes took 100 %/)
   const resharding = { stages: [], pauses: [], mainStage: 0, earlyEnd: null }
   assert.deepEqual(record({ resources, resharding }).notes, [])
+})
+
+test('the table of the platform has a column for each size, with the worse of its two loads and generators', () => {
+  const part = { cores: 0.5, bytes: 2 ** 28 }
+  const scales = [250, 25].map((shards) => ({
+    shards,
+    validatorsPerShard: 40,
+    operator: part,
+    rpcNode: part,
+    prometheus: { cores: 1, bytes: shards * 2 ** 24 },
+    partition: { startSeconds: 5 },
+    stall: { startSeconds: shards },
+    generators: [1, 2].map((each) => ({ cpuSeconds: each, residentBytesMax: 2 ** 30 / each })),
+    queries: [{ seconds: 0.1 }, { seconds: 0.25 }],
+  }))
+  const question = questions.find(({ name }) => name === 'platform') ?? assert.fail()
+  const { columns, rows, machine } = makeRecording(question, { runs: [], benches: [], scales }, '')
+  assert.deepEqual(columns, ['Validators', '1,000 (25 × 40)', '10,000 (250 × 40)'])
+  assert.deepEqual(rows.slice(5), [
+    ['Prometheus, MiB', '400', '4,000'],
+    ['The busier generator, s of CPU time', '2', '2'],
+    ['The larger generator, MiB', '1,024', '1,024'],
+    ['Longest time until a load begins, s', '25', '250'],
+    ['Slowest query of the Overview, s', '0.25', '0.25'],
+  ])
+  assert.ok(machine.endsWith(`, Node ${process.versions.node}`), machine)
 })
 
 test('the row of a peer says which system is better, also if that is the peer', () => {
