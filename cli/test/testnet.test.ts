@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { cpSync, globSync, readFileSync, rmSync, statSync } from 'node:fs'
+import { cpSync, globSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { LoadResult } from '@shardnet/load-generator'
@@ -194,6 +194,10 @@ describe('in steps', () => {
     const checked = await testnet.run(['check', 'evidence'])
     assert.equal(checked.code, 0, checked.errors + checked.output)
     assert.match(checked.output, /Safety check passed \(validators read 8,/)
+    writeFileSync(join(copies[0] ?? assert.fail(), 'format'), '2\n')
+    const unknown = await testnet.run(['check', 'evidence'])
+    assert.equal(unknown.code, 2, unknown.output)
+    assert.match(unknown.errors, /expected format 1/)
     for (const copy of copies.slice(0, 4)) rmSync(copy, { recursive: true })
     const halved = await testnet.run(['check', 'evidence'])
     assert.equal(halved.code, 1, halved.errors)

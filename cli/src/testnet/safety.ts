@@ -1,7 +1,11 @@
 import { printWaits } from '@shardnet/node/waits'
 import type { SafetyCheck } from '@shardnet/load-generator'
 import type { AuditInput } from '@shardnet/audit'
-import { deriveBearerToken } from '@shardnet/node/config'
+import {
+  assertFolderFormat,
+  deriveBearerToken,
+  VALIDATOR_FOLDER_FORMAT,
+} from '@shardnet/node/config'
 import {
   buildSuggestedCommands,
   createScratchFolder,
@@ -127,9 +131,13 @@ function buildAuditInput(status: TestnetStatus): AuditInput {
 
 /**
  * Runs the safety audit on validators' files in any location, such as copies of a cluster's disks.
- * @throws ConfigError when genesis or account table cannot be used.
+ * @throws ConfigError when genesis or account table cannot be used, or a validator's folder has a
+ * format that this release does not read.
  */
 export async function auditValidatorFiles(files: AuditInput): Promise<SafetyCheck> {
+  const folders = [files, ...(files.predecessors ?? [])].flatMap(({ validators }) => validators)
+  for (const { dataDirectory } of folders)
+    await assertFolderFormat(dataDirectory, VALIDATOR_FOLDER_FORMAT)
   const { auditTestnet, judgeAudit } = await import('@shardnet/audit')
   using _ = printWaits('the safety check replays the files of all validators')
   return judgeAudit(await auditTestnet(files))

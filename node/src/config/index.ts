@@ -101,7 +101,7 @@ export {
 export { estimateEvmMemoryBytes } from './evm-budget.ts'
 export { buildTransactionFormRules, loadNodeSetup, type NodeSetup } from './node-setup.ts'
 export { syncFolder, systemCodeOf, writeFileDurably } from './files.ts'
-export { assertFolderFormat, markFolderFormat } from './folder-format.ts'
+export { assertFolderFormat, markFolderFormat, VALIDATOR_FOLDER_FORMAT } from './folder-format.ts'
 export { DISK_FAULTS, FAULT_ACTIONS, type FaultName } from './fault-names.ts'
 export {
   DISK_BYTES_MIN,
