@@ -7,7 +7,12 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import type { Testnet } from '../api/testnet.ts'
 import { buildSuggestedCommands } from './state/advice.ts'
-import { lockTestnetFolder, transferFolderLock, releaseFolderLock } from './state/claim.ts'
+import {
+  findRunningOriginal,
+  lockTestnetFolder,
+  transferFolderLock,
+  releaseFolderLock,
+} from './state/claim.ts'
 import { askSupervisor } from './state/control.ts'
 import {
   CRASH_LOOP_DEATHS,
@@ -103,6 +108,11 @@ export function launchTestnet(place: LocalPlace, options: LaunchOptions): Launch
     assertRunnableLocally(options.document, options.mode, options.origin)
   else assertStartable(options.document, options.mode)
   assertNoConflictingFiles(folder)
+  const original = findRunningOriginal(folder.root)
+  if (original !== null) {
+    const message = `${folder.root} is a copy of ${original}, which runs with the same keys. Stop that testnet first.`
+    throw new LocalError('alreadyRunning', message)
+  }
   const holder = lockTestnetFolder(folder.root)
   if (holder !== null) {
     throw new LocalError(

@@ -1,7 +1,12 @@
 import { printWaits } from '@shardnet/node/waits'
 import { rmSync } from 'node:fs'
 import { buildSuggestedCommands } from './state/advice.ts'
-import { lockTestnetFolder, findLockHolder, releaseFolderLock } from './state/claim.ts'
+import {
+  lockTestnetFolder,
+  findLockHolder,
+  findRunningOriginal,
+  releaseFolderLock,
+} from './state/claim.ts'
 import { askSupervisor } from './state/control.ts'
 import { buildStoppedStatus } from './network/describe-testnet.ts'
 import { LocalError } from './state/local-error.ts'
@@ -62,6 +67,7 @@ export async function takeDownTestnet(
 }
 
 async function endAll(folder: TestnetFolder): Promise<number> {
+  if (findRunningOriginal(folder.root) !== null) return 0
   using _ = printWaits(STOPPING)
   const before = runningProcesses(folder)
   const supervisor = findLockHolder(folder.root)

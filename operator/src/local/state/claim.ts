@@ -1,7 +1,20 @@
-import { linkSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import {
+  linkSync,
+  mkdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
+import { dirname, join, resolve } from 'node:path'
+import { z } from 'zod'
 import { hasErrorCode } from './own-files.ts'
 import { isRunning, readOwnProcessIdentity, ProcessIdentity } from './process-identity.ts'
+
+/** The content of a lock file: the holder, and the folder that it locked, unless 0.5.0 wrote it. */
+const Claim = ProcessIdentity.extend({ folder: z.string().optional() })
+type Claim = z.infer<typeof Claim>
 
 /**
  * Takes the exclusive lock on a testnet's folder, creating the folder if needed. The lock of a
@@ -15,7 +28,8 @@ export function lockTestnetFolder(folder: string): ProcessIdentity | null {
   for (;;) {
     if (tryClaim(file, owner)) return null
     const holder = readClaim(file)
-    if (holder !== null && isRunning(holder)) return holder
+    if (holder !== null && isRunning(holder))
+      return { pid: holder.pid, startTime: holder.startTime }
     removeStale(file, holder)
   }
 }
@@ -24,7 +38,7 @@ export function lockTestnetFolder(folder: string): ProcessIdentity | null {
 export function transferFolderLock(folder: string, heir: ProcessIdentity): void {
   const file = claimFile(folder)
   const own = `${file}.${heir.pid}.new`
-  writeFileSync(own, JSON.stringify(heir))
+  writeClaim(own, heir)
   renameSync(own, file)
 }
 
@@ -33,10 +47,26 @@ export function releaseFolderLock(folder: string): void {
   rmSync(claimFile(folder), { force: true })
 }
 
-/** The running process that holds the lock on a folder, or null. */
+/** The running process that holds the lock on a folder, or null. A copied lock has no holder. */
 export function findLockHolder(folder: string): ProcessIdentity | null {
   const holder = readClaim(claimFile(folder))
-  return holder !== null && isRunning(holder) ? holder : null
+  if (holder === null || !isRunning(holder)) return null
+  if (findRunningOriginal(folder) !== null) return null
+  return { pid: holder.pid, startTime: holder.startTime }
+}
+
+/**
+ * The folder of which this one is a copy, while the holder of the copied lock still runs; else
+ * null. The processes that such a copy records are those of its original. A folder that was moved
+ * has no original.
+ */
+export function findRunningOriginal(folder: string): string | null {
+  const claim = readClaim(claimFile(folder))
+  if (claim?.folder === undefined || !isRunning(claim)) return null
+  const locked = statSync(claim.folder, { bigint: true, throwIfNoEntry: false })
+  if (locked === undefined) return null
+  const own = statSync(folder, { bigint: true })
+  return own.dev === locked.dev && own.ino === locked.ino ? null : claim.folder
 }
 
 /** Whether the last holder of the lock on a folder ended without releasing it. */
@@ -60,7 +90,7 @@ function claimFile(folder: string): string {
  */
 function tryClaim(file: string, owner: ProcessIdentity): boolean {
   const own = `${file}.${process.pid}.${owner.pid}`
-  writeFileSync(own, JSON.stringify(owner))
+  writeClaim(own, owner)
   try {
     linkSync(own, file)
     return true
@@ -91,9 +121,13 @@ function removeStale(file: string, stale: ProcessIdentity | null): void {
   else rmSync(aside)
 }
 
-function readClaim(file: string): ProcessIdentity | null {
+function writeClaim(file: string, holder: ProcessIdentity): void {
+  writeFileSync(file, JSON.stringify({ ...holder, folder: resolve(dirname(file)) } satisfies Claim))
+}
+
+function readClaim(file: string): Claim | null {
   try {
-    const parsed = ProcessIdentity.safeParse(JSON.parse(readFileSync(file, 'utf8')))
+    const parsed = Claim.safeParse(JSON.parse(readFileSync(file, 'utf8')))
     return parsed.success ? parsed.data : null
   } catch (error) {
     if (hasErrorCode(error, 'ENOENT') || error instanceof SyntaxError) return null
