@@ -173,8 +173,9 @@ export class LocalBackend {
   }
 
   /**
-   * Limits the starting validator processes of a successor to half of the cores, so that they do
-   * not starve the network that still serves. Returns the starts that may take place now.
+   * Limits the starting validator processes of a successor to the number of cores, and to half of
+   * it while the network that still serves has transactions, which they would starve. Returns the
+   * starts that may take place now.
    */
   #limitStandbyStarts<Start extends { readonly set: ValidatorSet }>(
     starts: readonly Start[],
@@ -185,7 +186,11 @@ export class LocalBackend {
       .filter(({ state }) => state.attempt === undefined && this.find(state.network.predecessor))
       .flatMap(({ sets }) => sets)
     const loading = standby.reduce((sum, set) => sum + set.countLoading(nowMs - LOADING_MS_MAX), 0)
-    let free = Math.ceil(availableParallelism() / 2) - loading
+    const serving = this.generations
+      .flatMap(({ sets }) => sets)
+      .filter((set) => !standby.includes(set))
+    const share = serving.every((set) => set.isIdle) ? 1 : 0.5
+    let free = Math.ceil(share * availableParallelism()) - loading
     return starts.filter(({ set }) => !standby.includes(set) || free-- > 0)
   }
 
@@ -203,7 +208,8 @@ export class LocalBackend {
       const isDone =
         resharding?.phase === 'starting' && resharding.from.generation === network.generation
       const isAwaited = resharding !== null && !isDone
-      for (const set of generation.sets) isWatching = set.probe(isAwaited) || isWatching
+      const isStandby = resharding?.phase === 'standby'
+      for (const set of generation.sets) isWatching = set.probe(isAwaited, isStandby) || isWatching
       isWatching = generation.driveCeremony() || isWatching
       isWatching = generation.driveRegistrations() || isWatching
       generation.driveDrain(this.#state.drainTimeoutMs)

@@ -17,6 +17,8 @@ export type ValidatorReport = Pick<
 
 /** Minimum time between two status requests to one validator. */
 export const PROBE_EVERY_MS = 200
+/** The same for a validator that only waits for others to reach standby. */
+const WAITING_PROBE_EVERY_MS = 1_000
 const OBSTACLE_AFTER_MS = 8_000
 
 /** Polls one validator's status. Nobody awaits a request, so a frozen validator blocks nothing. */
@@ -26,10 +28,15 @@ export class StatusProbe {
    * none.
    */
   report: ValidatorReport | null = null
+  /** Whether the validator executed no transaction between its last two answers. */
+  isIdle = false
   readonly #poller = new Poller()
   readonly #address: string
   readonly #onChange: () => void
-  #notBeforeMs = 0
+  #isAsking = false
+  #askedAtMs = Number.NEGATIVE_INFINITY
+  /** The number of executed transactions in the last answer. */
+  #results: number | undefined
   /** The time at which the phase of the validator's standby last changed. */
   #changedAtMs = 0
   #resumed: { readonly resumedAtMs?: number } | null = null
@@ -49,17 +56,24 @@ export class StatusProbe {
     return standby?.phase === 'connecting' && hasLasted ? standby.waitsFor : null
   }
 
-  /** Requests a validator's status, unless a request is in flight or was just sent. */
-  async ask(): Promise<void> {
+  /**
+   * Requests a validator's status, unless a request is in flight or was just sent.
+   * @param isStandby whether a resharding waits for its new validators. Those that stand by and
+   * those that serve are then asked less often, which leaves the cores to those that start.
+   */
+  async ask(isStandby: boolean): Promise<void> {
     const nowMs = performance.now()
-    if (nowMs < this.#notBeforeMs) return
-    this.#notBeforeMs = Number.POSITIVE_INFINITY
+    const isAwaited = this.report === null || this.report.standby?.phase === 'connecting'
+    const everyMs = isStandby && !isAwaited ? WAITING_PROBE_EVERY_MS : PROBE_EVERY_MS
+    if (this.#isAsking || nowMs < this.#askedAtMs + everyMs) return
+    this.#isAsking = true
+    this.#askedAtMs = nowMs
     const report = await this.#read()
     const isNews = !isDeepStrictEqual(report, this.report)
     if (report?.standby?.phase !== this.report?.standby?.phase)
       this.#changedAtMs = performance.now()
     this.report = report
-    this.#notBeforeMs = nowMs + PROBE_EVERY_MS
+    this.#isAsking = false
     if (isNews) this.#onChange()
   }
 
@@ -67,6 +81,8 @@ export class StatusProbe {
     const address = this.#address
     await this.#poller.poll([{ name: address, address }])
     const answer = this.#poller.latestAnswer(address)
+    this.isIdle = answer !== undefined && answer.counters.results === this.#results
+    this.#results = answer?.counters.results
     if (answer === undefined) return null
     const { shard, accounts, drain, standby, inherited, votesFromEpoch, notReady } = answer
     if (inherited !== null) this.#resumed ??= await this.#fetchResumed(answer.committedHeight)

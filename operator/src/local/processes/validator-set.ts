@@ -135,14 +135,20 @@ export class ValidatorSet {
   /**
    * Polls the status of the validators that are up: all of them, or only those of a successor that
    * may still lack a state. Returns whether any was polled.
+   * @param isStandby whether a resharding waits for its new validators.
    */
-  probe(isAll: boolean): boolean {
+  probe(isAll: boolean, isStandby: boolean): boolean {
     const asked = this.#seats.filter((seat) => isUp(seat) && (isAll || this.#mayLackState(seat)))
     for (const seat of asked) {
       seat.probe ??= new StatusProbe(formatHttpAddress(seat), this.#context.onChange)
-      void seat.probe.ask()
+      void seat.probe.ask(isStandby)
     }
     return asked.length > 0
+  }
+
+  /** Whether all validators that are up have been seen to execute no transaction. */
+  get isIdle(): boolean {
+    return this.#seats.filter(isUp).every(({ probe }) => probe?.isIdle === true)
   }
 
   /** Lists the validators' latest answers to `probe`, except of those that a fault has paused. */
