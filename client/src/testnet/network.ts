@@ -36,6 +36,11 @@ export class Network {
   pausedAtMs = -Infinity
   /** The time at which the client last asked for a shard's validator addresses, by shard. */
   readonly lookedAtMs = new Map<number, number>()
+  /**
+   * The running searches for a shard's validator addresses, by shard. Each resolves with false if
+   * the call that began it was aborted.
+   */
+  readonly discoveries = new Map<number, Promise<boolean>>()
   /** The time at which a validator last reported the newest configuration. */
   followedAtMs = -Infinity
   readonly #access: Access

@@ -200,14 +200,30 @@ export async function locateCommittee(
   await Promise.all(unknown.map((origin) => awaitEndpointRefresh(context, network, origin)))
 }
 
+/** The longest wait for another call's discovery, whose URLs may hang. */
+const SHARED_DISCOVERY_MS = 1_000
+
+/** Waits for a discovery of a shard's addresses, which concurrent calls share. */
 async function awaitEndpointRefresh(
   { connection, signal }: Context,
   network: Network,
   shard: number,
 ): Promise<void> {
+  const { discoveries } = network
+  const forget = (over: Promise<boolean>) =>
+    discoveries.get(shard) === over && discoveries.delete(shard)
+  for (let shared = discoveries.get(shard); shared !== undefined; shared = discoveries.get(shard)) {
+    const isDone = await Promise.race([shared, pause(SHARED_DISCOVERY_MS, signal)])
+    signal.throwIfAborted()
+    if (isDone === true) return
+    forget(shared)
+  }
   const looks = connection.refreshEndpoints(network, shard, signal)
   const all = Promise.all(looks)
-  await Promise.race([all, ...looks.map(async (look) => (await look) || all)])
+  const first = Promise.race([all, ...looks.map(async (look) => (await look) || all)])
+  const own = first.then(() => !signal.aborted)
+  discoveries.set(shard, own)
+  await own.finally(() => forget(own))
   signal.throwIfAborted()
 }
 

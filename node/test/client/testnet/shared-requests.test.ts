@@ -32,6 +32,25 @@ test('payments share their requests, and those to validators of 0.5.0 do not', a
   assert.ok(single > 8 * PAYMENTS && shared < single / 2, `${shared} and ${single} requests`)
 })
 
+test('reads share the search for their shard, and outlast the abort of the one that began it', async () => {
+  const network = new FakeNetwork()
+  let searches = 0
+  const testnet = await network.connect([1], {
+    fetch: (url, init) => {
+      if (JSON.parse(init?.body as string).method === 'shardnet_getEndpoints') searches++
+      return network.fetch(url, init)
+    },
+  })
+  const account = testnet.fundedAccount(1, 1)
+  const first = new AbortController()
+  const aborted = testnet.balance(account, { signal: first.signal })
+  const others = Array.from({ length: PAYMENTS }, () => testnet.balance(account, PATIENT))
+  first.abort()
+  await assert.rejects(aborted)
+  assert.deepEqual(new Set(await Promise.all(others)), new Set([BigInt(BALANCE)]))
+  assert.ok(searches < PAYMENTS / 4, `${searches} searches`)
+})
+
 test('a payment begins with f + 1 validators, and later ones leave out one that failed', async (t) => {
   // The order in which validators are asked is then that of their seats.
   t.mock.method(Math, 'random', () => 0)
