@@ -28,10 +28,8 @@ export interface RecordedTransfer {
   readonly order: number | null
 }
 
-/**
- * The texts that Python, pandas, Go, PostgreSQL and ClickHouse write for a cell without a value.
- */
-const EMPTY_CELLS = new Set(['', '0x', '\\x', '\\N', 'None', 'null', 'NULL', 'nan', 'NaN', '<nil>'])
+/** Matches what Python, pandas, Go, PostgreSQL and ClickHouse write for a cell without a value. */
+const EMPTY = /^(?:|0x|\\[xN]|None|null|NULL|nan|NaN|<nil>)$/
 const NO = /^(?:0|0\.0|f|false)$/i
 const CALL_COLUMNS = ['input', 'toIsContract', 'fromIsContract'] as const
 /** Matches the kinds of call that repeat their caller's value in a trace, and move none. */
@@ -209,14 +207,15 @@ export class TransferReader {
     const isPayment = /^(?:transfer\*?)?$/i.test(this.#text('method'))
     if (!isPayment && this.#columns.input === undefined) return true
     return CALL_COLUMNS.some((column) => {
-      const text = this.#readValidCell(column, ANYTHING, 'a cell') ?? ''
-      return !EMPTY_CELLS.has(text) && !NO.test(text)
+      const text = this.#readValidCell(column, ANYTHING, 'a cell')
+      return text !== null && !EMPTY.test(text) && !NO.test(text)
     })
   }
 
   #address(column: Column): string {
     const text = this.#readValidCell(column, ADDRESS, 'an address in hexadecimal digits') ?? ''
-    return text.toLowerCase().replace(/^.x/, '')
+    const digits = text.toLowerCase()
+    return digits[1] === 'x' ? digits.slice(2) : digits
   }
 
   #shard(column: Column): number | null {
@@ -265,7 +264,7 @@ export class TransferReader {
 
   #isEmpty(column: Column): boolean {
     const text = this.#cell(column)
-    return text !== undefined && EMPTY_CELLS.has(text)
+    return text !== undefined && EMPTY.test(text)
   }
 
   /** The text of a column in the current CSV row; empty if it has no value or is absent. */
