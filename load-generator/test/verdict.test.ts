@@ -73,6 +73,7 @@ const limits = { steady: false }
 const late = { ...generator, wasLimit: true, reasons: ['late'] }
 const deviation = [{ kind: 'note', atMs: 0, text: 'A fault hit nobody', deviation: true } as const]
 const unseen = [{ shard: 0, fromMs: 20_000, untilMs: 22_000, given: 4, answered: 1, needed: 2 }]
+const suspensions = series.timeMs.map((ms) => ({ fromMs: ms + 100, untilMs: ms + 900 }))
 const stuck = FIGURES.shards.map((shard) => ({ ...shard, heightLast: shard.heightFirst }))
 
 /** The series of a run that commits this share of its load. */
@@ -108,6 +109,7 @@ const table: readonly (readonly [string, Change, Verdict['kind']])[] = [
     { search: { ...found, limit: 'trials', knee: null } },
     'undecided',
   ],
+  ['hiccups that hide most of the load', { generator: { ...generator, suspensions } }, 'undecided'],
   ['the generator was the limit', { generator: late }, 'generatorLimited'],
   ['a crash', { events: [{ kind: 'restart', atMs: 0, text: 'exited' }] }, 'failed'],
   ['overloaded, without criteria', { series: carrying(0.5), criteria: noRate }, 'overloaded'],

@@ -146,6 +146,9 @@ export function judgeObservation(run: JudgedRun): Judgement {
   const gravity = isUnknown ? 'unobserved' : 'note'
   const findings = [
     ...findIf(isUnknown || figures.unseen.length > 0, gravity, 'unseen', () => describeUnseen(run)),
+    ...findIf(isMostlyUnseen, 'unobserved', 'unseen', () => {
+      return `The generator could not see ${terms.aShard} for more than half of the load`
+    }),
     ...findIf(isInDoubt, 'unobserved', 'figuresUnseen', () => {
       return `Rate and latency include a time in which the generator could not see ${terms.aShard}`
     }),
