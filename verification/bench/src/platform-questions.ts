@@ -101,6 +101,8 @@ export const platformQuestions: readonly Question[] = [
         'viemCpuMs',
         'clientMs',
         'viemMs',
+        'generatorMs',
+        'clientOverGenerator',
       ],
     }),
   },
