@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import { refusalCode } from '@shardnet/client/rpc'
 import type { LoadProgress } from '../src/engine/send-loop.ts'
 import { resolveCriteria, CriteriaSpec } from '../src/analysis/criteria.ts'
+import { chooseEntryCount, chooseEntrySeats } from '../src/counting/entries.ts'
 import { runLoad, runSaturation, runSearch, type LoadOptions } from '../src/runs/runs.ts'
 import { LoadResult } from '../src/result/result.ts'
 import { judgeRun } from '../src/verdict/verdict.ts'
@@ -74,6 +75,20 @@ test('one validator lies and one is down: the f + 1 others are enough', async (t
   const result = await load(testnet)
   assert.equal(result.counts.lost, 0)
   assert.equal(result.counts.committed, result.counts.scheduled)
+})
+
+test('a load gets past the entries of a large shard, if all are down or die under it', async (t) => {
+  const testnet = await fakeTestnet(t, { validatorsPerShard: 40 })
+  const entries = chooseEntrySeats(40, chooseEntryCount(40, 150))
+  const stop = (shard: number) =>
+    Promise.all(entries.map((seat) => testnet.validator(shard, seat).stop()))
+  await stop(0)
+  const result = await load(testnet, { onProgress: at(300, () => void stop(1)) })
+  assert.ok(result.admission.connectionsLost >= entries.length)
+  assert.ok(result.admission.resent > 0)
+  assert.equal(result.counts.lost, 0)
+  assert.equal(result.counts.committed, result.counts.scheduled)
+  everyNonceOnceAndInItsWindow(testnet)
 })
 
 test('a validator that restarts during the load costs no transaction', async (t) => {
