@@ -2,8 +2,11 @@ import { setFlagsFromString } from 'node:v8'
 import { Worker } from 'node:worker_threads'
 
 const WORKER = new URL('worker.ts', import.meta.url)
-/** The size of V8's semi-space in each worker. A large one makes garbage collection rare. */
-const HALF_SPACE_MB = 16
+/**
+ * The size of V8's semi-space in each worker, usually and with memory to spare. In a large one,
+ * fewer frames are still in flight at a garbage collection, which has to copy them.
+ */
+const HALF_SPACE_MB = { usual: 16, ample: 64 }
 /** The megabytes that a worker's heap and buffers may reach before V8 runs a full collection. */
 const OLD_SPACE_MB = 256
 /** The heap limit as a multiple of the memory estimate. Slack makes garbage collection rarer. */
@@ -26,11 +29,13 @@ export class Threads {
     if (count === this.#workers.length && megabytes <= REUSE_SLACK * this.#megabytes)
       return this.#workers
     await this.end()
+    const isAmple = 2 * (megabytes + count * 3 * HALF_SPACE_MB.ample) <= megabytesMax
+    const halfSpaceMb = HALF_SPACE_MB[isAmple ? 'ample' : 'usual']
     const resourceLimits = {
-      maxYoungGenerationSizeMb: 3 * HALF_SPACE_MB,
+      maxYoungGenerationSizeMb: 3 * halfSpaceMb,
       maxOldGenerationSizeMb: Math.min(HEAP_SLACK * megabytes, megabytesMax) / count,
     }
-    setFlagsFromString(`--min-semi-space-size=${HALF_SPACE_MB}`)
+    setFlagsFromString(`--min-semi-space-size=${halfSpaceMb}`)
     setFlagsFromString(`--initial-old-space-size=${OLD_SPACE_MB}`)
     this.#megabytes = megabytes
     this.#workers = Array.from({ length: count }, () => new Worker(WORKER, { resourceLimits }))
