@@ -5,6 +5,7 @@ import {
   isMachineCrowded,
   isBlockMessage,
   computeLightLoadCpuBudget,
+  computeLoadCpuBudget,
   Pace,
 } from '@shardnet/node/runtime'
 import {
@@ -168,9 +169,11 @@ export class Member {
     const { input, bytes } = frame
     this.tap?.received(frame)
     const startMs = this.#threadNowMs
-    this.feed(input, this.#chargeFrame(bytes, this.#isReadWithEarlier(input.from, startMs)))
+    const isProposal = input.message.kind === 'proposal'
+    const frameMs = this.#chargeFrame(bytes, this.#isReadWithEarlier(input.from, startMs))
+    this.feed(input, frameMs + (isProposal ? COSTS.proposalMs : 0))
     if (isBlockMessage(input)) this.#pace.spend(0, this.thread.freeAtMs - startMs)
-    if (input.message.kind === 'proposal') this.entry?.tryPack()
+    if (isProposal) this.entry?.tryPack()
   }
 
   receiveAcross(frame: CrossFrame, bundle: ImportBundle): void {
@@ -402,7 +405,7 @@ export class Member {
       const { imports, batches } = execution.block
       execution.doneAtMs.push(this.queue.nowMs + this.clientDelayMs)
       this.#setPace()
-      this.feed(execution.input, 0)
+      this.feed(execution.input, COSTS.blockMs)
       this.#relay.onExecuted({ ...effect, imports })
       this.entry?.onBatchesExecuted(batches)
     })
@@ -411,7 +414,9 @@ export class Member {
   #setPace(): void {
     const { cores } = this.#context.plan
     const { direct, nowMs } = this.replica
-    this.#pace.onBlock((this.spentMs - this.#spentAtBlockMs) / computeLightLoadCpuBudget(cores))
+    const ofLoad = computeLoadCpuBudget(direct.measureBytesPerSecond(nowMs))
+    const budget = Math.min(computeLightLoadCpuBudget(cores), ofLoad)
+    this.#pace.onBlock((this.spentMs - this.#spentAtBlockMs) / budget)
     this.#spentAtBlockMs = this.spentMs
     const stretch = direct.isLight(nowMs)
       ? this.#pace.lightStretch(this.#context.plan.sharedCores !== null && isMachineCrowded(cores))

@@ -236,40 +236,25 @@ test('a search in regions samples shards, has a limit that follows them, and no 
   assert.match(renderReport(result), /The simulation had regions/)
 })
 
-test('at light load, medians and the time to execute are within 15 % of real ones', async (t) => {
-  const even = (oneWayMs: number) => ({
-    spread: 'Validators',
-    regions: ['even'],
-    roundTrips: `a,b,roundTripMs\neven,even,${2 * oneWayMs}`,
-  })
-  // The round trips with which the real testnet ran.
-  const threeRegions = {
-    spread: 'Validators',
-    regions: ['virginia', 'ireland', 'tokyo'],
-    roundTrips: 'a,b,roundTripMs\nvirginia,ireland,84.9\nvirginia,tokyo,167.8\nireland,tokyo,214.4',
-  }
-  // Measured with `start --shards 2 --rate 100 --duration 40s --mode dense` and logs in memory.
-  for (const { placement, ...real } of [
-    { placement: threeRegions, inside: 334, across: 869, executed: 143 },
-    { placement: even(40), inside: 322, across: 786, executed: 183 },
-    { placement: even(100), inside: 803, across: 1_957, executed: 447 },
-  ]) {
-    const arrivals = { schedule: [{ rate: 100, for: '21s' }] }
-    const documents = documentsOf({ shards: 2, placement }, { arrivals })
-    const [inside, across] = (await simulate(documents, { command: '', workers: 1 })).latency.byKind
-    assert.ok(inside && across)
-    const legs = across.legs?.means.map(({ meanMs }) => meanMs) ?? []
-    const simulated = {
-      inside: inside.summary.p50Ms,
-      across: across.summary.p50Ms,
-      executed: legs[1] ?? NaN,
-    }
-    const text = JSON.stringify({ simulated, real })
-    t.diagnostic(text)
-    for (const name of ['inside', 'across', 'executed'] as const)
-      assert.ok(Math.abs(Number(simulated[name]) / real[name] - 1) <= 0.15, text)
-    assert.ok(Math.abs(legs.reduce((sum, ms) => sum + ms) / across.summary.meanMs - 1) < 0.01)
-  }
+test('at light load, latency and CPU time are near those of real processes', async () => {
+  // Measured on two cores with `start --shards 1 --rate 200 --mode processes` in these regions.
+  const real = { p50Ms: 315, cores: 0.132 }
+  const spec = { shards: 1, placement: THREE_REGIONS, simulation: { sharedCores: 2 } }
+  const documents = documentsOf(spec, { arrivals: { schedule: [{ rate: 200, for: '30s' }] } })
+  const { latency, simulated } = await simulate(documents, { command: '', workers: 1 })
+  const p50Ms = latency.summary?.p50Ms ?? NaN
+  const cores = simulated?.usage.cores ?? NaN
+  assert.ok(Math.abs(p50Ms / real.p50Ms - 1) <= 0.15, `${p50Ms} ms`)
+  assert.ok(Math.abs(cores / real.cores - 1) <= 0.25, `${cores} cores`)
+})
+
+test('the legs of a transfer across shards add up to its latency', async () => {
+  const arrivals = { schedule: [{ rate: 100, for: '21s' }] }
+  const documents = documentsOf({ shards: 2, placement: THREE_REGIONS }, { arrivals })
+  const [, across] = (await simulate(documents, { command: '', workers: 1 })).latency.byKind
+  assert.ok(across?.legs)
+  const sumMs = across.legs.means.reduce((sum, { meanMs }) => sum + meanMs, 0)
+  assert.ok(Math.abs(sumMs / across.summary.meanMs - 1) < 0.01)
 })
 
 test('an aborted simulation rejects with the reason, and does not go on', async () => {

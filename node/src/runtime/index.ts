@@ -13,6 +13,7 @@ export {
   isMachineCrowded,
   isBlockMessage,
   computeLightLoadCpuBudget,
+  computeLoadCpuBudget,
   Pace,
 } from './consensus/pace.ts'
 export type * from './ports.ts'
