@@ -4,6 +4,7 @@ import { renderJunit, renderMarkdownSummary } from '../src/report/ci-files.ts'
 import { renderReport } from '../src/report/render-report.ts'
 import { verdictExitCode } from '../src/verdict/verdict.ts'
 import { resultOf, type RunScript } from './scripted-run.ts'
+import { MODEL_ERRORS } from '../src/verdict/model-errors.ts'
 
 const HOSTILE = '<img src=x> | [a](b) "&" \u0007\n# @team'
 
@@ -46,10 +47,11 @@ test('the dense mode and the error of the model are caveats in every file', () =
   const dense = { ...result, configuration: { ...result.configuration, mode: 'dense' as const } }
   const usage = { threadShareMax: 0, cores: 0, uplinkMbit: 0, uplinkMbitSustained: 1 }
   const modelled = { ...result, simulated: { shards: 2, sampledShards: 2, usage } }
+  const error = MODEL_ERRORS ? `p50 off by up to ${MODEL_ERRORS.median} %` : 'error not recorded'
   for (const render of [renderJunit, renderMarkdownSummary, renderReport]) {
     assert.match(render(dense), /, dense mode|Caveats: dense mode/)
-    assert.match(render(modelled), /model: latency up to 87 % low/)
+    assert.match(render(modelled), new RegExp(`model: ${error}`))
     assert.match(render({ ...modelled, measuredInFormat: 7 }), /model: error not recorded/)
-    assert.doesNotMatch(render(result), /, dense mode|model: latency/)
+    assert.doesNotMatch(render(result), /, dense mode|model: (?:p50|error)/)
   }
 })

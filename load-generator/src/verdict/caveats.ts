@@ -1,4 +1,5 @@
 import { formatPercent } from '../result/number-text.ts'
+import { MODEL_ERRORS } from './model-errors.ts'
 import { describeLongestWait } from './progress.ts'
 import { CRITERIA } from './table.ts'
 import type { Stage } from '../result/resharding-shape.ts'
@@ -8,8 +9,6 @@ import { describeUplinkBurst } from '../result/simulated-shape.ts'
 type StageFigures = Pick<Stage, 'steadyState' | 'bottleneck'>
 
 const STEADINESS = { steady: [], notSteady: ['not steady'], unknown: ['may not be steady'] }
-/** The model's largest error of latency in docs/reference/benchmarks.md. */
-const MODEL_ERROR = 'model: latency up to 87 % low'
 /** The share of resent copies from which summary and report show that share beside the rate. */
 const NOTABLE_COPIES_MIN = 0.05
 
@@ -55,11 +54,10 @@ export function describeFigures(
 /** Returns the caveats that follow from how a run was made: the dense mode, and the model. */
 export function listSetupCaveats(result: LoadResult): readonly string[] {
   const { configuration, simulated, measuredInFormat } = result
-  // An earlier release had another model, to which today's figure does not apply.
-  if (simulated !== undefined && measuredInFormat !== undefined)
-    return ['model: error not recorded']
-  if (simulated !== undefined) return [MODEL_ERROR]
-  return configuration.mode === 'dense' ? ['dense mode'] : []
+  if (simulated === undefined) return configuration.mode === 'dense' ? ['dense mode'] : []
+  // An earlier release had another model, to which today's figures do not apply.
+  if (measuredInFormat !== undefined || MODEL_ERRORS === null) return ['model: error not recorded']
+  return [`model: p50 off by up to ${MODEL_ERRORS.median} % and p99 by ${MODEL_ERRORS.p99} %`]
 }
 
 /**

@@ -10,6 +10,7 @@ import { formatEventEffect } from './effect.ts'
 import { truncateSentences } from './finding.ts'
 import { formatStageName, type JudgedRun } from './judged-run.ts'
 import { describeDrift } from './limits.ts'
+import { MODEL_ERRORS } from './model-errors.ts'
 
 const EVENTS: ReadonlySet<RunEvent['kind']> = new Set([...testnetEventKinds, 'stall', 'lateBlocks'])
 /** The kinds of events that explain others: faults, evictions and reshardings. */
@@ -41,9 +42,9 @@ export function describeEvents({ figures }: JudgedRun): readonly string[] {
   return truncateSentences(texts, 'events in the report')
 }
 
-/** The model's largest errors in docs/reference/benchmarks.md. */
 const MODEL_NOTE =
-  'Against real runs, the model’s latency was up to 87 % too low without network delays, and its CPU time up to 3.3 times too high at light load'
+  MODEL_ERRORS &&
+  `Against small testnets of real processes, the model’s median latency was off by up to ${MODEL_ERRORS.median} %, its p99 by ${MODEL_ERRORS.p99} % and its CPU time by ${MODEL_ERRORS.cpu} %`
 
 /** Lists what a reader of a run's figures should know. */
 export function listRunNotes(run: JudgedRun): readonly string[] {

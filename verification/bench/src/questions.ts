@@ -228,7 +228,7 @@ function tabulate2018(written: Written): Summary {
   })
 }
 
-/** The points at which the model is checked, by the names of their folders. */
+/** The points at which the model is checked, by the names of their folders. No fit may use them. */
 const MODEL_POINTS = {
   seven: ['1 × 7 in three regions, 100/s', `--shards 1 --validators 7 --rate 100 ${REGIONS}`],
   across: ['2 × 4 in three regions, 50/s', `--shards 2 --cross-shard 50% --rate 50 ${REGIONS}`],
@@ -377,15 +377,17 @@ export const questions: readonly Question[] = [
   {
     name: 'model',
     heading: 'How wrong is the model?',
-    text: `Its CPU times are fitted to one member of 21 shards of 370, and its delays to nothing.
-      Here it predicts three other testnets, each of which then runs three times. The model gives
-      each validator a machine and compiled code, while the real ones share these cores and one disk,
-      and start cold.`,
+    text: `The model predicts three testnets to which it was not
+      [fitted](../explanation/large-scale-simulation.md#calibration), and each then runs three times
+      with a process for each validator. Simulated and real validators share the same number of
+      cores. Every simulated result quotes the largest errors of this table.`,
     script: [
       'check() {',
       '  name=$1; shift',
-      '  shardnet start "$@" --duration 40s --simulate --out model/$name',
-      '  for seed in 1 2 3; do shardnet start "$@" --duration 40s --seed $seed --out real/$name-$seed; done',
+      '  shardnet start "$@" --duration 30s --simulate --set sharedCores=$(nproc) --out model/$name',
+      '  for seed in 1 2 3; do',
+      '    shardnet start "$@" --duration 30s --mode processes --seed $seed --out real/$name-$seed',
+      '  done',
       '}',
       ...Object.entries(MODEL_POINTS).map(([name, [, flags]]) => `check ${name} ${flags}`),
     ],

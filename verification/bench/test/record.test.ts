@@ -7,6 +7,7 @@ import { test } from 'node:test'
 import { exampleResult, exampleSearchResult } from '@shardnet/load-generator/testing'
 import { BENCH_FORMAT, type BenchResult, summarise } from '../src/bench-result.ts'
 import { git } from '../src/git.ts'
+import { renderModelErrors } from '../src/model-errors.ts'
 import { renderBenchmarks } from '../src/page.ts'
 import { comparePeers, listLightFigures, questions } from '../src/questions.ts'
 import { committedHead, tabulateBench } from '../src/record.ts'
@@ -158,6 +159,19 @@ test('the page opens with the noise, and names one commit unless its tables diff
   const mixed = renderBenchmarks((name) => (name === 'pauses' ? null : record(name)))
   assert.equal(mixed.match(/Recorded at/g)?.length, questions.length - 1)
   assert.match(mixed, /No result is recorded/)
+})
+
+test('a simulation quotes the largest error of each kind, too high or too low', () => {
+  const columns = ['Figure', 'Error']
+  const rows = [
+    ['Median latency inside a shard, ms', '+4 %'],
+    ['Median latency across shards, ms', '−12 %'],
+    ['p99 inside a shard, ms', '−30 %'],
+    ['Millicores of a validator', '+221 %'],
+    ['Millicores of a validator', '−9 %'],
+  ]
+  assert.match(renderModelErrors({ columns, rows }), /median: 12, p99: 30, cpu: 221 /)
+  assert.throws(() => renderModelErrors({ columns, rows: rows.slice(0, 3) }), /Millicores/)
 })
 
 test('every file of results/ has a section, and a section without a bench has its file', () => {
