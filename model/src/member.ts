@@ -412,9 +412,9 @@ export class Member {
   }
 
   #setPace(): void {
-    const { cores } = this.#context.plan
+    const { cores, size } = this.#context.plan
     const { direct, nowMs } = this.replica
-    const ofLoad = computeLoadCpuBudget(direct.measureBytesPerSecond(nowMs))
+    const ofLoad = computeLoadCpuBudget(direct.measureBytesPerSecond(nowMs), size)
     const budget = Math.min(computeLightLoadCpuBudget(cores), ofLoad)
     this.#pace.onBlock((this.spentMs - this.#spentAtBlockMs) / budget)
     this.#spentAtBlockMs = this.spentMs

@@ -41,9 +41,13 @@ test('at light load the pause follows the processor budget, between the genesis 
 
 test('four validators on two cores get under half a core for a few transfers, and their share for many', () => {
   const transferBytes = 168
-  assert(4 * computeLoadCpuBudget(0) < 0.5)
-  assert.equal(computeLoadCpuBudget(100 * transferBytes), computeLoadCpuBudget(0))
-  assert(computeLoadCpuBudget(400 * transferBytes) > computeLightLoadCpuBudget(2 / 4))
+  assert(4 * computeLoadCpuBudget(0, 4) < 0.5)
+  assert.equal(computeLoadCpuBudget(100 * transferBytes, 4), computeLoadCpuBudget(0, 4))
+  assert(computeLoadCpuBudget(400 * transferBytes, 4) > computeLightLoadCpuBudget(2 / 4))
+})
+
+test('a large committee keeps the budget of its machines at light load', () => {
+  assert(computeLoadCpuBudget(0, 64) > computeLightLoadCpuBudget(2))
 })
 
 test('f members cannot lengthen the block interval, however much CPU time their messages cost', () => {

@@ -31,7 +31,8 @@ export function createProcessorBudget({
       const spentMs = usedMs() - beforeMs
       beforeMs += spentMs
       const ofMachine = computeLightLoadCpuBudget(coresEach * seatsHere.size)
-      const ofLoad = computeLoadCpuBudget(orderedBytesPerSecond) * seatsHere.size
+      const ofLoad =
+        computeLoadCpuBudget(orderedBytesPerSecond, genesis.validatorsPerShard) * seatsHere.size
       return spentMs / Math.min(ofMachine, ofLoad)
     },
   }

@@ -15,6 +15,8 @@ const MACHINE_SHARE = 0.62
 const PROCESS_CORES_MAX = 0.8
 /** The cores that a validator may use however light the load is. */
 const VALIDATOR_CORES_MIN = 0.115
+/** The committee size from which those cores grow with it, as the cost of a block does. */
+const SMALL_COMMITTEE = 8
 /** The processor time that a validator may use for an ordered byte: 0.8 ms for a transfer. */
 const CORE_SECONDS_PER_BYTE = 4.8e-6
 /** The number of validators per core above which a machine counts as crowded. */
@@ -29,8 +31,9 @@ export function computeLightLoadCpuBudget(cores: number): number {
  * The cores that a load is worth to one validator, however many its machine has. A few transactions
  * would otherwise take a block each, at many times the cost of a few milliseconds' wait.
  */
-export function computeLoadCpuBudget(orderedBytesPerSecond: number): number {
-  return Math.max(VALIDATOR_CORES_MIN, CORE_SECONDS_PER_BYTE * orderedBytesPerSecond)
+export function computeLoadCpuBudget(orderedBytesPerSecond: number, members: number): number {
+  const least = VALIDATOR_CORES_MIN * Math.max(1, members / SMALL_COMMITTEE)
+  return Math.max(least, CORE_SECONDS_PER_BYTE * orderedBytesPerSecond)
 }
 
 /** Whether a machine has too many validators per core, given the cores available to each. */
