@@ -1,5 +1,6 @@
 import { formatTable } from '@shardnet/load-generator/report'
-import { type Question, questions } from './questions.ts'
+import type { Question } from './question.ts'
+import { questions } from './questions.ts'
 import type { Recording } from './recording.ts'
 import { benchSections, type Section } from './sections.ts'
 

@@ -4,30 +4,12 @@
  * `shardnet` command measures these, so each script runs a bench.
  */
 
-import { z } from 'zod'
 import { BenchError } from './bench-error.ts'
+import { tabulateBench } from './bench-table.ts'
 import { cellText } from './cell-text.ts'
-import type { Question, Written } from './questions.ts'
-import { tabulateBench } from './record.ts'
+import type { Question, ScaleFigures, Written } from './question.ts'
 import type { Summary } from './recording.ts'
 import type { Shown } from './sections.ts'
-
-const PartUse = z.object({ cores: z.number(), bytes: z.number() })
-const LoadStart = z.object({ startSeconds: z.number() })
-
-/** The part of the JSON of `npm run bench -- --operator --load` that the page shows. */
-export const ScaleFigures = z.object({
-  shards: z.int(),
-  validatorsPerShard: z.int(),
-  operator: PartUse,
-  rpcNode: PartUse,
-  prometheus: PartUse,
-  partition: LoadStart,
-  stall: LoadStart,
-  generators: z.array(z.object({ cpuSeconds: z.number(), residentBytesMax: z.number() })),
-  queries: z.array(z.object({ seconds: z.number() })),
-})
-export type ScaleFigures = z.infer<typeof ScaleFigures>
 
 const MEBIBYTE = 2 ** 20
 

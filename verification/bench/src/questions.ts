@@ -11,7 +11,6 @@ import {
   estimateMean,
   formatRatioWithInterval,
   labelMetric,
-  type NamedResult,
   type Pair,
   findRunMetric,
 } from '@shardnet/load-generator/report'
@@ -19,29 +18,9 @@ import { BenchError } from './bench-error.ts'
 import { type BenchResult, spreadOf } from './bench-result.ts'
 import { type Cell, cellText, spreadText } from './cell-text.ts'
 import { OUR_SYSTEM } from './peers/round.ts'
-import { platformQuestions, type ScaleFigures } from './platform-questions.ts'
+import { platformQuestions } from './platform-questions.ts'
+import type { Question, Written } from './question.ts'
 import type { Summary } from './recording.ts'
-import type { Section } from './sections.ts'
-
-/** The files that a script has written. */
-export interface Written {
-  /** The results of its runs, the earliest first, each named by its path. */
-  readonly runs: readonly NamedResult[]
-  /** The results of its benches. */
-  readonly benches: readonly BenchResult[]
-  /** The results of its scale runs, which it writes into the folder `scale`. */
-  readonly scales: readonly ScaleFigures[]
-}
-
-/** A section of the benchmarks page. */
-export interface Question extends Section {
-  /** Lines for `sh`. Each command writes below the working folder. */
-  readonly script: readonly string[]
-  /** The plots that the script writes, by the names under which `docs/pictures` keeps them. */
-  readonly plots?: Readonly<Record<string, { readonly file: string; readonly alt: string }>>
-  /** @throws {BenchError} if the runs lack a figure. */
-  readonly tabulate: (written: Written) => Summary
-}
 
 type Read = (result: LoadResult) => number | null | undefined
 
