@@ -150,7 +150,8 @@ function hashAccountLeaf(account: ReplayAccount): Uint8Array {
 /** Encodes an account's leaf into bytes that the next call overwrites. */
 function encodeLeaf(account: ReplayAccount): Buffer {
   leaf.set(account.address)
-  leafFields.setBigUint64(32, account.balance)
+  // Unlike the quicker setters below, this one refuses a number that is out of range.
+  leaf.writeBigUInt64BE(account.balance, 32)
   leafFields.setBigUint64(40, account.nonceBase)
   leafFields.setBigUint64(48, account.nonceBitmap)
   return leaf
