@@ -210,20 +210,18 @@ async function awaitEndpointRefresh(
   shard: number,
 ): Promise<void> {
   const { discoveries } = network
-  const forget = (over: Promise<boolean>) =>
-    discoveries.get(shard) === over && discoveries.delete(shard)
   for (let shared = discoveries.get(shard); shared !== undefined; shared = discoveries.get(shard)) {
     const isDone = await Promise.race([shared, pause(SHARED_DISCOVERY_MS, signal)])
     signal.throwIfAborted()
     if (isDone === true) return
-    forget(shared)
+    if (isDone === undefined) break
   }
   const looks = connection.refreshEndpoints(network, shard, signal)
   const all = Promise.all(looks)
   const first = Promise.race([all, ...looks.map(async (look) => (await look) || all)])
   const own = first.then(() => !signal.aborted)
   discoveries.set(shard, own)
-  await own.finally(() => forget(own))
+  await own.finally(() => discoveries.get(shard) === own && discoveries.delete(shard))
   signal.throwIfAborted()
 }
 

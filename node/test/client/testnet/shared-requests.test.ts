@@ -51,6 +51,27 @@ test('reads share the search for their shard, and outlast the abort of the one t
   assert.ok(searches < PAYMENTS / 4, `${searches} searches`)
 })
 
+test('reads wait for a slow search of another only once, and then all search themselves', async () => {
+  const network = new FakeNetwork()
+  const everyoneSearches = Promise.withResolvers<void>()
+  let searches = 0
+  const testnet = await network.connect([1], {
+    fetch: async (url, init) => {
+      const { method, params } = JSON.parse(init?.body as string)
+      if (method === 'shardnet_getEndpoints' && params.shard === 1) {
+        if (++searches >= 10 * PAYMENTS) everyoneSearches.resolve()
+        await everyoneSearches.promise
+      }
+      return network.fetch(url, init)
+    },
+  })
+  const account = testnet.fundedAccount(1, 1)
+  const reads = Array.from({ length: 10 * PAYMENTS }, () =>
+    testnet.balance(account, { timeoutMs: 60_000 }),
+  )
+  assert.deepEqual(new Set(await Promise.all(reads)), new Set([BigInt(BALANCE)]))
+})
+
 test('a payment begins with f + 1 validators, and later ones leave out one that failed', async (t) => {
   // The order in which validators are asked is then that of their seats.
   t.mock.method(Math, 'random', () => 0)
