@@ -171,8 +171,10 @@ export class Member {
     const startMs = this.#threadNowMs
     const isProposal = input.message.kind === 'proposal'
     const frameMs = this.#chargeFrame(bytes, this.#isReadWithEarlier(input.from, startMs))
-    this.feed(input, frameMs + (isProposal ? COSTS.proposalMs : 0))
-    if (isBlockMessage(input)) this.#pace.spend(0, this.thread.freeAtMs - startMs)
+    const wakeUpMs = this.feed(input, frameMs + (isProposal ? COSTS.proposalMs : 0))
+    // A real validator times only the replica's step, which begins after the frame was read.
+    const steppedMs = this.thread.freeAtMs - startMs - wakeUpMs - frameMs
+    if (isBlockMessage(input)) this.#pace.spend(0, steppedMs)
     if (isProposal) this.entry?.tryPack()
   }
 
@@ -201,8 +203,9 @@ export class Member {
   /**
    * Steps the replica with an input, charges the CPU time, and runs the effects.
    * @param costMs the CPU time spent on the input before the replica gets it.
+   * @returns the part of the charge that was for waking the process.
    */
-  feed(input: Input, costMs: number): void {
+  feed(input: Input, costMs: number): number {
     const { trace, activity } = this.#context
     const nowMs = this.#threadNowMs
     const monotonicMs = Math.floor(nowMs)
@@ -215,6 +218,7 @@ export class Member {
     const wakeUpMs = this.#charge('wakeUps', cold * COSTS.wakeUpMs)
     this.#compute(costMs + wakeUpMs + this.#charge('events', COSTS.stepMs) + signaturesMs)
     for (const effect of effects) this.#run(effect)
+    return wakeUpMs
   }
 
   /** Returns the uplink's bandwidth and backlog, which a real host has to measure. */
