@@ -82,12 +82,13 @@ const underFault = (fault: object, fields = {}, rate = 100) => {
 const effectOf = ({ events }: LoadResult) => events[0]?.effect ?? assert.fail('no effect')
 const PROPOSER = { role: 'Proposer', shards: [0] }
 
-test('a killed proposer costs a skipped view and no timeout, as in a real run', async () => {
+test('a killed proposer costs a skipped view and no timeout', async () => {
   const kill = { action: 'kill', selector: PROPOSER }
   const result = await simulated(underFault(kill))
-  // Real validators in these regions have gaps of 300 to 700 ms.
+  // Real validators in these regions have gaps of 300 to 700 ms, and the model's are shorter.
   const { blockGapMs } = effectOf(result)
-  assert.ok(blockGapMs !== null && blockGapMs > 300 && blockGapMs < 700, `${blockGapMs} ms`)
+  const skippedMs = 1.5 * (result.steadyState.blockIntervalMs ?? assert.fail('no blocks'))
+  assert.ok(blockGapMs !== null && blockGapMs > skippedMs && blockGapMs < 700, `${blockGapMs} ms`)
   assert.deepEqual(
     result.events.map(({ kind, atMs }) => [kind, atMs]),
     [

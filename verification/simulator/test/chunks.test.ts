@@ -21,7 +21,7 @@ function spreadOf(size: number, uplinkMbit: number, isWhole: boolean) {
   for (const member of run.members) {
     const feed = member.feed.bind(member)
     member.feed = (input, costMs) => {
-      feed(input, costMs)
+      const wakeUpMs = feed(input, costMs)
       const [batch] = member.replica.batches.entries()
       if (batch !== undefined && !held.has(member)) {
         assert.ok(batch.signed.header.length > 524_000)
@@ -30,6 +30,7 @@ function spreadOf(size: number, uplinkMbit: number, isWhole: boolean) {
       // One that is ordered already leaves the pool as soon as it is durable.
       if (held.has(member) && !logged.has(member) && (batch?.status ?? 'durable') === 'durable')
         logged.set(member, member.thread.freeAtMs)
+      return wakeUpMs
     }
   }
   for (let nowMs = 100; logged.size < size; nowMs += 100) {
