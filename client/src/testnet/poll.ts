@@ -85,7 +85,7 @@ export interface Question<Answer, Result> {
    * committee may be asked.
    */
   readonly believesNobody?: boolean
-  /** Whether `ask` uses the shared watch, which waits for news. */
+  /** Whether a validator holds each request of this poll until it has news (`shardnet_watch`). */
   readonly isWatch?: boolean
   /** Whether the answers of f + 1 members usually decide, so that no more are asked at first. */
   readonly asksFewFirst?: boolean

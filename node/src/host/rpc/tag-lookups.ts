@@ -18,7 +18,7 @@ const DECODED_MAX = 64
  * holds at most.
  */
 const SEARCHED_BYTES_MAX = 20 * 1_048_576
-/** The bytes whose search costs as much as looking at one commit event. */
+/** The fixed cost of searching one commit event for a tag, counted as this many searched bytes. */
 export const EVENT_COST_BYTES = 1_024
 
 type Found = WrittenResult<'shardnet_findTag'>

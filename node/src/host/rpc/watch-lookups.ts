@@ -5,7 +5,7 @@ import type { TransactionStatus } from '../chain/receipt-cache.ts'
 import { asBuffer, EVENT_COST_BYTES } from './tag-lookups.ts'
 import type { Lookups, ValidatorApi } from './validator-api.ts'
 
-/** The bytes of commit events after which a watch stops waiting, which bounds its searching. */
+/** The most bytes of commit events that a waiting `shardnet_watch` searches before answering. */
 const AWAITED_BYTES_MAX = 262_144
 
 type Watched = WrittenResult<'shardnet_watch'>

@@ -222,7 +222,7 @@ export function onBatchAck(
   return null
 }
 
-/** Stops timing our batch once a quorum has acknowledged it. */
+/** Ends the measurement of how long our own batch takes to reach a quorum, once it has. */
 function endSpreadIfHeld(replica: Replica, { author, sequence, digest }: BatchAck): void {
   const holders = replica.batchAcks.listAnnouncers(author, sequence, digest)
   if (holders.length >= replica.parameters.quorum) replica.direct.spread.end(replica.nowMs)
