@@ -1,6 +1,8 @@
 import { hashOfBytes, Random } from '@shardnet/protocol/primitives'
 import { assembleFigures, type RunRequest } from '../src/analysis/assemble.ts'
+import { summariseGas } from '../src/analysis/chain-limit.ts'
 import type { LoadRunEnd } from '../src/analysis/stages.ts'
+import type { ChainResult } from '../src/result/chain-shape.ts'
 import type { LoadFigures, LoadResult } from '../src/result/result.ts'
 import { Tally } from '../src/counting/tally.ts'
 import { judgeRun } from '../src/verdict/verdict.ts'
@@ -112,6 +114,41 @@ export function exampleFigures(changes: Partial<LoadFigures> = {}): LoadFigures 
 /** A made-up result for tests. The changes do not affect its verdict. */
 export function exampleResult(changes: Partial<LoadResult> = {}): LoadResult {
   return { ...judgeRun(exampleFigures()), ...changes }
+}
+
+/** A chain whose blocks have room for 100 transactions. */
+export function chainWith(transactions: number): ChainResult {
+  const block = {
+    atMs: 0,
+    transactions,
+    used: transactions,
+    limit: 100,
+    baseFee: 7,
+    nextBaseFee: 7,
+  }
+  const blocks = Array.from({ length: 20 }, (_, height) => ({ ...block, height }))
+  return {
+    kind: 'evm',
+    chainId: '1',
+    endpoints: [],
+    quorum: 1,
+    finality: 'latest',
+    isFinal: false,
+    isIdle: false,
+    pollMs: 25,
+    profile: 'transfer',
+    call: null,
+    senders: null,
+    reorganisations: 0,
+    dropped: 0,
+    repeated: 0,
+    limits: [],
+    lostByCause: {},
+    answerP90Ms: 1,
+    agreement: { findings: [], compared: 0, openFork: null },
+    gas: summariseGas(blocks, 1_000, Infinity),
+    money: null,
+  }
 }
 
 /** A made-up result of a saturation search, for tests. */

@@ -3,11 +3,12 @@
  * not by their look: a program's scripts and variables, a workload's options, and the annotations
  * of pods. A repetition takes each from the manifest that the run had it from, if its digest still
  * matches, and asks for the others. `rerun-folder.ts` calls this, and so do the commands that
- * record their command line.
+ * record their command line. `../results/masks.ts` hides the texts in what the user's code prints.
  */
 import { isPublicOption, isWithheld, WITHHELD, withholdText } from '@shardnet/load-generator/schema'
 import type { RunDocuments } from '@shardnet/operator/api'
 import { formatFlagProblem } from '../process/input-error.ts'
+import { addMasks, listMaskedParts, maskText } from '../results/masks.ts'
 import { type Field, parseSettings } from './fields.ts'
 
 const PRIVATE =
@@ -52,6 +53,11 @@ export function listPrivateTexts(documents: readonly { readonly spec: unknown }[
   return texts
 }
 
+/** Has the private texts of documents masked in all logs, results and errors of this command. */
+export function notePrivateTexts(documents: readonly ({ readonly spec: unknown } | null)[]): void {
+  addMasks(listPrivateTexts(documents.filter((each) => each !== null)))
+}
+
 /** Replaces the private texts by placeholders. Only those that a manifest has get a digest. */
 export function withholdTexts(documents: RunDocuments, ofManifest: PrivateTexts): RunDocuments {
   return replaceInDocuments(documents, (text, path) =>
@@ -86,22 +92,36 @@ export function checkNothingWithheld(
   })
 }
 
+/** Whether `PATH=VALUE` has a private text that passes a test, or cannot be read. */
+function hasPrivateText(argument: string, counts: (text: string) => boolean): boolean {
+  // A value that begins with @ only names a file.
+  if (/^[^=]*=@/.test(argument)) return false
+  const [setting] = parseSettings([argument], ['Testnet', 'LoadTest'], [])
+  let isFound = setting === undefined
+  replaceTexts(setting?.value, (text) => ((isFound ||= counts(text)), text), setting?.field.keys)
+  return isFound
+}
+
+/** Whether a field's value may not name a point of a sweep, since a log would have it masked. */
+export function isMaskedValue(path: string, value: string): boolean {
+  return hasPrivateText(`${path}=${value}`, (text) => listMaskedParts(text).length > 0)
+}
+
 /** Replaces the value of each `--set` of a command line that has a private text. */
 export function withholdSettings(words: readonly string[], set: readonly string[] = []): string[] {
   return words.map((word) => {
     const argument = word.replace(/^--set=/, '')
-    // A value that begins with @ only names a file.
-    if (!set.includes(argument) || /^[^=]*=@/.test(argument)) return word
-    const [setting] = parseSettings([argument], ['Testnet', 'LoadTest'], [])
-    let isPrivate = setting === undefined
-    replaceTexts(setting?.value, (text) => ((isPrivate = true), text), setting?.field.keys)
+    const isPrivate = set.includes(argument) && hasPrivateText(argument, () => true)
     return isPrivate ? word.replace(/^((?:--set=)?[^=]*=).*/s, `$1${WITHHELD}`) : word
   })
 }
 
-/** Cuts what was given off each line of an error about variables, options or annotations. */
+/**
+ * Masks the private texts in an error, and cuts what was given off each line about variables,
+ * options or annotations, which may have been refused before they were noted.
+ */
 export function withholdQuotes(error: string): string {
-  return error.replaceAll(
+  return maskText(error).replaceAll(
     /(\b(?:env|upgrades|options|annotations)\b\S*: expected .*?), got .*/g,
     `$1, got ${WITHHELD}`,
   )

@@ -3,22 +3,20 @@ import type { FaultPlan } from '@shardnet/operator/api'
 import { listPlannedFaultEvents } from '@shardnet/operator/plan'
 import type { EndedLoad, ProgramHost } from '@shardnet/operator/program'
 import type { ProgramNodes } from '@shardnet/operator/program-run'
-import { statSync } from 'node:fs'
-import { join } from 'node:path'
 import { buildTimelineFault, rebaseFaultTimes } from './run-watch.ts'
+import type { ScriptLogs } from './script-logs.ts'
 
 /** A program's validators on this machine, and the faults that its load plans. */
 interface LocalNetwork {
   readonly host: ProgramHost
   readonly urls: readonly string[]
-  readonly logs: string
+  readonly logs: ScriptLogs
   readonly isIsolated: boolean
   readonly faults: readonly FaultPlan[]
 }
 
 /** Gives a run the validators of a host process, which also injects the faults. */
 export function createLocalNodes({ host, urls, logs, isIsolated, faults }: LocalNetwork) {
-  const locate = (name: number | string) => join(logs, `validator-${name}.log`)
   let injected: EndedLoad['faults'] = []
   const nodes: ProgramNodes = {
     urls,
@@ -34,12 +32,12 @@ export function createLocalNodes({ host, urls, logs, isIsolated, faults }: Local
     },
     check: async (endpoints) => ({
       end: await host.call('check', endpoints),
-      log: join(logs, 'check.log'),
+      log: logs.open('check'),
     }),
     shutDown: () => host.call('shutDown'),
     listDeviations: () => [],
-    countLogBytes: (validator) => statSync(locate(validator), { throwIfNoEntry: false })?.size ?? 0,
-    openLog: async (name) => ({ file: locate(name) }),
+    countLogBytes: (validator) => logs.countBytes(`validator-${validator}`),
+    openLog: async (name) => ({ file: logs.open(`validator-${name}`) }),
   }
   const listFaultEvents = (figures: LoadFigures): readonly TestnetEvent[] => {
     const planned = injected.length === 0 && figures.interrupted ? [] : faults

@@ -1,8 +1,8 @@
 /**
  * A run of `spec.program`, which is another chain's node, on this machine. A host process
- * (`operator/src/program/host.ts`) runs its setup and its validators, and writes their output into
- * the run's folder. The run itself is the one that a load's pod carries out in a cluster
- * (`operator/src/program-run`).
+ * (`operator/src/program/host.ts`) runs its setup and its validators, whose output `script-logs.ts`
+ * copies into the run's folder. The run itself is the one that a load's pod carries out in a
+ * cluster (`operator/src/program-run`).
  */
 import type { LoadResult } from '@shardnet/load-generator'
 import { generateFunderKey } from '@shardnet/load-generator/chain'
@@ -44,6 +44,7 @@ import { createLogsFolder } from '../results/report-files.ts'
 import type { Launch, Load, RunContext, TestnetData } from './backend.ts'
 import { measureChainLoad } from './local-load.ts'
 import { createLocalNodes } from './local-nodes.ts'
+import { ScriptLogs } from './script-logs.ts'
 
 /** One run of another chain's validators (`spec.program`) on this machine, under one load. */
 export class ProgramRun {
@@ -51,7 +52,7 @@ export class ProgramRun {
   readonly #program: Program
   readonly #scriptsFolder: string
   readonly #folder: string
-  readonly #logs: string
+  readonly #logs: ScriptLogs
   readonly #host: ProgramHost
   readonly #isIsolated = findMissingNamespaceSupport() === null
   #hasDisagreed = false
@@ -72,7 +73,8 @@ export class ProgramRun {
       const text = `Testnet ${name} is already running (process ${holder.pid}). Choose another --name.`
       throw new LocalError('alreadyRunning', text)
     }
-    this.#logs = createLogsFolder(must(reportFolder, 'a program has a report'))
+    const copies = createLogsFolder(must(reportFolder, 'a program has a report'))
+    this.#logs = new ScriptLogs(join(this.#folder, 'logs'), copies)
     removeScriptsFolder(this.#net)
     mkdirSync(this.#net)
     this.#host = startProgramHost()
@@ -117,6 +119,7 @@ export class ProgramRun {
 
   async stop(): Promise<TestnetData> {
     await this.#host.stop()
+    this.#logs.close()
     // The data of validators that disagree is evidence, which the next run would replace.
     const folder = this.#hasDisagreed ? `${this.#folder}.disagreed-${Date.now()}` : this.#folder
     renameSync(this.#folder, folder)
@@ -152,7 +155,7 @@ export class ProgramRun {
     const setUp = this.#host.call('setUp', {
       program,
       validators,
-      logs: this.#logs,
+      logs: this.#logs.originals,
       net: this.#net,
       isIsolated: this.#isIsolated,
       regions,
@@ -163,7 +166,7 @@ export class ProgramRun {
     const end = await awaitScriptExit(setUp, signal)
     signal.throwIfAborted()
     if (end !== 0) {
-      const got = formatExitStatus(end) + describeLog(join(this.#logs, 'setup.log'))
+      const got = formatExitStatus(end) + describeLog(this.#logs.open('setup'))
       throwIfProblems([formatFlagProblem('spec.program.setup', 'exit code 0', got)])
     }
     const signed = join(this.#net, 'signed.ndjson')

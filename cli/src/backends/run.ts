@@ -23,6 +23,7 @@ import {
   readsOwnFolder,
   setOtherResultAside,
 } from '../results/earlier-outputs.ts'
+import { maskResult } from '../results/masks.ts'
 import { openRunView } from '../view/run-view.ts'
 import { formatResultSummary } from '../view/summary.ts'
 import type { Backend, Load, Run, RunContext, TestnetData } from './backend.ts'
@@ -67,7 +68,7 @@ export async function runOnNewTestnet(
 
 /**
  * Runs a load. If it fails, the validators' logs are saved in a given folder, and the verdict
- * quotes them.
+ * quotes them. Neither has a private text.
  */
 export async function runLoadWithDiagnosis(
   backend: Backend,
@@ -75,11 +76,8 @@ export async function runLoadWithDiagnosis(
   folder: string,
   context: RunContext,
 ): Promise<LoadResult> {
-  return saveFailureLogs(
-    backend,
-    { load, folder, result: await backend.load(load, context) },
-    context,
-  )
+  const result = maskResult(await backend.load(load, context))
+  return saveFailureLogs(backend, { load, folder, result }, context)
 }
 
 /** The backend and display settings of one command. */

@@ -88,7 +88,7 @@ async function sweep(file: string | undefined, flags: SweepFlags): Promise<ExitC
     )
   throwIfProblems(problems)
   const backend = await openBackend(flags)
-  const { planSweep } = await import('../sweep/plan.ts')
+  const { planSweep, withholdVaried } = await import('../sweep/plan.ts')
   let saidAtMs = performance.now()
   const onPoint = (label: string) => {
     if (performance.now() - saidAtMs < LINE_EVERY_MS) return
@@ -112,7 +112,8 @@ async function sweep(file: string | undefined, flags: SweepFlags): Promise<ExitC
   const build = (await import('../sweep/build-hash.ts')).hashBuild()
   const name = `sweep-${hash('sha256', [build, ...ids].join(), 'hex').slice(0, 8)}`
   const folder = resolveUserPath(flags.out ?? join(reportsHome(), name), '--out')
-  const command = formatCommand(withholdSettings(process.argv.slice(2), flags.set))
+  const words = withholdVaried(process.argv.slice(2), flags.vary ?? [])
+  const command = formatCommand(withholdSettings(words, flags.set))
   const isSearch = runs.some(({ load }) => load.loadTest.spec.search !== undefined)
   const { runSweep } = await import('../sweep/run-sweep.ts')
   const planned = {

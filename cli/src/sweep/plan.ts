@@ -7,6 +7,7 @@ import {
   isEvmWorkload,
   isPlacementFile,
   resolveSearchRequest,
+  WITHHELD,
 } from '@shardnet/load-generator/schema'
 import { suggestSimilarNames, type RunDocuments } from '@shardnet/operator/api'
 import { type Mode, chooseDefaultMode } from '@shardnet/operator/local'
@@ -18,6 +19,7 @@ import { SWEEP_DURATION } from '../arguments/command.ts'
 import { type DocumentFlags, hasLocalFiles, readRunDocuments } from '../arguments/flags.ts'
 import { formatFlagProblem, InputError, throwIfProblems } from '../process/input-error.ts'
 import { clearLoadInputCache, readLoadInput } from '../arguments/load-input.ts'
+import { isMaskedValue } from '../arguments/private-texts.ts'
 import { findSourceManifest } from '../arguments/rerun-folder.ts'
 import { findManifestFolder, resolveUserPath, softwareVersion } from '../process/place.ts'
 import { parseMode } from '../arguments/typed-mode.ts'
@@ -253,12 +255,11 @@ function parseAxes(request: SweepRequest): readonly ParsedAxis[] {
       formatFlagProblem('--vary', 'one or two, such as shards=1,2,4', String(vary.length)),
     )
   const axes = vary.map((text) => {
-    const [, name = '', list = ''] = /^(?:--)?([^=]*)=(.*)$/s.exec(text) ?? []
-    const { values, texts } = parseValues(list, request.baseline !== undefined)
+    const { name, values, texts, isNamed, shown } = parseVary(text, request.baseline !== undefined)
     if (name === '' || texts.includes(''))
-      problems.push(formatFlagProblem('--vary', 'NAME=VALUE,VALUE,…', JSON.stringify(text)))
-    else if (new Set(values).size < values.length && String(values) !== String(texts))
-      problems.push(formatFlagProblem('--vary', 'names that differ', JSON.stringify(text)))
+      problems.push(formatFlagProblem('--vary', 'NAME=VALUE,VALUE,…', JSON.stringify(shown)))
+    else if (new Set(values).size < values.length && isNamed)
+      problems.push(formatFlagProblem('--vary', 'names that differ', JSON.stringify(shown)))
     else if (name === 'file' && file !== undefined)
       problems.push('FILE: not allowed with --vary file, which sets it for each point')
     else problems.push(...checkAxisName(name, flags, backend))
@@ -275,21 +276,45 @@ function parseAxes(request: SweepRequest): readonly ParsedAxis[] {
 }
 
 /**
- * Splits the value list of `--vary` into the texts to set and their names in the sweep. An item is
- * `TEXT as NAME`, or a text that is its own name.
+ * Splits an argument of `--vary` into its name, the texts to set and their names in the sweep. An
+ * item is `TEXT as NAME`, or a text that is its own name unless it may be secret. `shown` is the
+ * argument without such texts.
  * @param mayRepeat whether a text may be compared with itself, and gets another name then.
  */
-function parseValues(list: string, mayRepeat: boolean) {
-  const items = list.split(list.includes(';') ? ';' : ',').map((item) => item.trim())
+function parseVary(argument: string, mayRepeat: boolean) {
+  const [, name = '', list = ''] = /^(?:--)?([^=]*)=(.*)$/s.exec(argument) ?? []
+  const separator = list.includes(';') ? ';' : ','
+  const items = list.split(separator).map((item) => item.trim())
   const parts = items.map((item) => /^(.+?) as (.+)$/s.exec(item) ?? [item, item])
   const texts = parts.map(([, text = '']) => text.trim())
-  const values = parts.map(([item = '', , name], index) => {
+  const isField = !VARIABLE_FLAGS.includes(name) && findManifestField(name) !== null
+  const secrets = new Set(texts.filter((text) => isField && isMaskedValue(name, text)))
+  const values = parts.map(([item = '', , given], index) => {
+    const own = secrets.has(item) ? `value ${items.indexOf(item) + 1}` : item
     const copies = mayRepeat ? items.slice(0, index).filter((each) => each === item).length : 0
-    return (
-      name?.trim() ?? (copies === 0 ? item : `${item} again${copies > 1 ? ` (${copies})` : ''}`)
-    )
+    return given?.trim() ?? (copies === 0 ? own : `${own} again${copies > 1 ? ` (${copies})` : ''}`)
   })
-  return { values, texts }
+  const hidden = texts.map((text, index) =>
+    secrets.has(text) ? items[index]?.replace(text, WITHHELD) : items[index],
+  )
+  const shown = secrets.size === 0 ? argument : `${name}=${hidden.join(separator)}`
+  const isNamed = parts.some(([, , given]) => given !== undefined)
+  return { name, values, texts, isNamed, secrets, shown }
+}
+
+/** Replaces the values of `--vary` and `--baseline` in a command line that may be secret. */
+export function withholdVaried(words: readonly string[], vary: readonly string[]): string[] {
+  const shownOf = new Map<string, string>()
+  for (const argument of vary) {
+    const { secrets, shown } = parseVary(argument, false)
+    shownOf.set(argument, shown)
+    for (const secret of secrets) shownOf.set(secret, WITHHELD)
+  }
+  return words.map((word) => {
+    const flag = /^--(?:vary|baseline)=/.exec(word)?.[0] ?? ''
+    const value = word.slice(flag.length)
+    return flag + (shownOf.get(value) ?? value)
+  })
 }
 
 function checkAxisName(name: string, flags: RunFlags, backend: Backend): readonly string[] {

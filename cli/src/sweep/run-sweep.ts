@@ -28,6 +28,7 @@ import { lockTestnetFolder, releaseFolderLock } from '@shardnet/operator/claim'
 import { buildSuggestedCommands, removeShardnetFiles } from '@shardnet/operator/local'
 import { existsSync, readdirSync } from 'node:fs'
 import { basename, join } from 'node:path'
+import { withholdQuotes } from '../arguments/private-texts.ts'
 import type { Backend, RunContext } from '../backends/backend.ts'
 import { chooseBackend } from '../backends/program.ts'
 import { type FinishedRun, runInterruptibly, runOnNewTestnet } from '../backends/run.ts'
@@ -246,7 +247,7 @@ async function executeRun(
       steps,
     })
   } catch (error) {
-    return signal.aborted ? null : { error: describeError(error).text }
+    return signal.aborted ? null : { error: withholdQuotes(describeError(error).text) }
   }
   const { data } = finished
   const result = finished.result && { ...finished.result, round, build }

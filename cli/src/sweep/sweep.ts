@@ -10,6 +10,7 @@ export interface Axis {
   readonly name: string
   /**
    * The axis's distinct values, such as `4`, `30%` or `50ms`, or the names that the user gave them.
+   * One that may be secret is named by its place, as `value 2`.
    */
   readonly values: readonly string[]
 }
