@@ -54,7 +54,7 @@ import { sumCountsByCode, type Tally } from '../counting/tally.ts'
 import { describeUnseenPeriod } from '../result/unseen-shape.ts'
 import { epochField } from '../workload/api/fields.ts'
 import { computeReplayEpochFigures } from '../workload/moves.ts'
-import { isPublicOption, withholdText } from '../result/withheld.ts'
+import { withholdOption } from '../result/withheld.ts'
 import { isEvmWorkload, resolveProfileSettings, type Workload } from '../workload/workload.ts'
 
 type ResultPhase = LoadFigures['configuration']['arrivals']['schedule'][number]
@@ -317,9 +317,7 @@ function describeWorkload(workload: Workload): LoadFigures['configuration']['wor
   >
   if (settings['options'] !== undefined)
     settings['options'] = Object.fromEntries(
-      Object.entries(workload.options ?? {}).map(([name, text]) => {
-        return [name, isPublicOption(text) ? text : withholdText(text)]
-      }),
+      Object.entries(workload.options ?? {}).map(([name, text]) => [name, withholdOption(text)]),
     )
   const replay = workload.replay?.facts === undefined ? {} : { replay: workload.replay.facts }
   const code = workload.module === undefined ? {} : { sha256: workload.module.sha256 }

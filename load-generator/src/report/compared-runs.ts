@@ -5,6 +5,7 @@
 import { nameStandout } from '../result/breakdown-text.ts'
 import type { LoadResult } from '../result/result.ts'
 import { formatStageSize } from '../result/resharding-text.ts'
+import { withholdOption } from '../result/withheld.ts'
 import { listRunDoubts, listSetupCaveats } from '../verdict/caveats.ts'
 import { expectedArrivalCount, scheduleMs } from '../workload/arrivals/arrivals.ts'
 import { RUN_METRICS } from './run-metrics.ts'
@@ -18,17 +19,26 @@ export interface NamedResult {
 /** The aspects in which runs have to agree to be of one setup, besides their arrivals. */
 const SETUP: Readonly<Record<string, (result: LoadResult) => unknown>> = {
   size: ({ configuration }) => [configuration.shards, configuration.validatorsPerShard],
-  'the format of their results, so not all figures were measured alike': (result) =>
-    result.measuredInFormat ?? result.format,
   'signature scheme': ({ configuration }) => configuration.certificates,
   workload: ({ configuration: { workload } }) => {
-    const { profile, settings, fee, validityHeights, sha256, placement } = workload
-    return [profile, settings, fee, validityHeights, sha256, placement?.sha256, workload.replay]
+    const { profile, fee, validityHeights, sha256, placement, replay } = workload
+    const { options, ...settings } = workload.settings
+    const own = identifyOptions(options)
+    return [profile, settings, own, fee, validityHeights, sha256, placement?.sha256, replay]
   },
   'kind: only some are simulated': ({ simulated }) => simulated === undefined,
   'mode: only some ran in dense mode': ({ configuration }) => configuration.mode === 'dense',
   'chain, or finality setting': ({ chain }) => [chain?.kind, chain?.finality, chain?.quorum],
 }
+
+/** Identifies the options of a workload, in any order, and whether or not a result has digests. */
+function identifyOptions(options: unknown): readonly string[] {
+  return Object.entries(options ?? {})
+    .map(([name, text]) => `${name}=${withholdOption(String(text))}`)
+    .sort()
+}
+
+const findFormat = ({ measuredInFormat, format }: LoadResult) => measuredInFormat ?? format
 
 /** Identifies a run's testnet and load. Seeds, faults, images and machines are no part of it. */
 function identifySetup({ result }: NamedResult): string {
@@ -37,9 +47,9 @@ function identifySetup({ result }: NamedResult): string {
   return JSON.stringify([...Object.values(SETUP).map((of) => of(result)), arrivals])
 }
 
-/** Whether all these runs had the same testnet and load. */
+/** Whether all these runs had the same testnet and load, and were measured alike. */
 export function haveOneSetup(runs: readonly NamedResult[]): boolean {
-  return new Set(runs.map(identifySetup)).size === 1
+  return new Set(runs.map((run) => `${findFormat(run.result)} ${identifySetup(run)}`)).size === 1
 }
 
 /**
@@ -65,8 +75,10 @@ export function selectOtherRuns(before: readonly NamedResult[], after: readonly 
 export function selectHistory(before: readonly NamedResult[], after: readonly NamedResult[]) {
   const testnets = new Set(after.map(({ result }) => result.name))
   const setups = new Set(after.map(identifySetup))
+  const formats = new Set(after.map(({ result }) => findFormat(result)))
   const conditions: Readonly<Record<string, (run: NamedResult) => boolean>> = {
     'it had another testnet or load': (run) => setups.has(identifySetup(run)),
+    'its result has another format': ({ result }) => formats.has(findFormat(result)),
     'it did not pass': ({ result }) => result.verdict.kind === 'passed',
     // Each run of a sweep has a testnet of its own.
     'its testnet had another name': ({ result }) =>
@@ -149,6 +161,7 @@ export function listWarnings(
     const values = new Set(all.map(({ result }) => JSON.stringify(of(result))))
     if (values.size > 1) warnings.push(`The runs differ in ${what}`)
   }
+  warnIfDifferent('the format of their results, so not all figures were measured alike', findFormat)
   for (const [what, of] of Object.entries(SETUP)) warnIfDifferent(what, of)
   const a = formatOfferedRates(before)
   const b = formatOfferedRates(after)

@@ -11,6 +11,7 @@ import {
   parseStoredFigures,
   parseStoredResult,
 } from '../../src/result/stored-result.ts'
+import { withholdText } from '../../src/result/withheld.ts'
 import { exampleResult } from '../example-result.ts'
 
 /** The formats of releases, whose published JSON Schemas lie beside this file. */
@@ -114,6 +115,27 @@ test('a comparison warns of runs that were measured in different formats', () =>
     }).warnings.join()
   assert.match(warn(exampleResult()), /differ in the format/)
   assert.doesNotMatch(warn(read(storedIn(7, 1))), /differ in the format/)
+})
+
+test('options in plain text are the same load as their digests, and no other', () => {
+  const run = (name: string, options: Record<string, string>, format = 8) => {
+    const { configuration, ...rest } = exampleResult()
+    const workload = { ...configuration.workload, settings: { options } }
+    return {
+      name,
+      result: read({ ...rest, format, configuration: { ...configuration, workload } }),
+    }
+  }
+  const same = run('same', { mode: 'hot', share: '0.5' })
+  const other = run('other', { mode: 'cold', share: '0.5' })
+  const after = [run('new', { share: '0.5', mode: withholdText('hot') }, RESULT_FORMAT)]
+  const compare = (...before: (typeof same)[]) => compareRuns(before, after, { tolerance: 0.05 })
+  assert.doesNotMatch(compare(same).warnings.join(), /workload|another testnet or load/)
+  assert.match(compare(other).warnings.join(), /differ in workload/)
+  assert.deepEqual(compare(other, same).before, ['same'])
+  assert.deepEqual(same.result.configuration.workload.settings, {
+    options: { mode: 'hot', share: '0.5' },
+  })
 })
 
 test('a result that cannot be read is refused with the reason', () => {
