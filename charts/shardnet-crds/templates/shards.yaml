@@ -1460,7 +1460,7 @@ spec:
                               message: evm, cometbft or the .js file of a driver
                         chainId:
                           type: string
-                          description: The id that the endpoints must report; required unless all are on loopback.
+                          description: The id that the endpoints must report; required unless they are a development chain on loopback.
                           minLength: 1
                           maxLength: 64
                         finality:
@@ -1530,7 +1530,8 @@ spec:
                           format: int32
                         spendMax:
                           type: string
-                          description: Maximum amount that the funder may spend; required unless all endpoints are on loopback.
+                          description: Maximum amount that the funder may spend; required unless the endpoints are a development chain on
+                            loopback.
                           maxLength: 64
                           x-kubernetes-validations:
                             - rule: self.matches("^\\d+((\\.\\d{1,18})?ether|(\\.\\d{1,9})?gwei|wei)$")

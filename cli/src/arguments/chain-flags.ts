@@ -20,8 +20,11 @@ const OPTIONS = {
   ],
   header: ['TEXT...', 'HTTP headers for all nodes, each as "Name: value"'],
   keyFile: ['FILE', 'file with the private key of the EVM account that pays for the load'],
-  chainId: ['ID', 'chain id that the nodes must report; required for remote nodes'],
-  spendMax: ['AMOUNT', 'spending limit of the run, such as 10ether; required for remote nodes'],
+  chainId: ['ID', 'chain id that the nodes must report; optional for a local development chain'],
+  spendMax: [
+    'AMOUNT',
+    'spending limit of the run, such as 10ether; optional for a local development chain',
+  ],
   feeCap: ['AMOUNT', 'maximum price per unit of gas (default: 32 x base fee + 2 x tip)'],
   tip: ['AMOUNT', 'priority fee per unit of gas (default: what the node suggests)'],
   gas: ['N', 'gas limit of each transaction (default: estimated)'],

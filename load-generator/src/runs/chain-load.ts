@@ -141,7 +141,7 @@ export async function refundSenders(target: ChainTarget): Promise<Money | null> 
   mustBeValid(target, false)
   const { evmChain, Funder, Key, parsePrivateKey } = await loadEvm()
   const secret = parsePrivateKey(target.inputs.funder ?? '')
-  return withConnectedChain(target, evmChain, async (network) => {
+  return withConnectedChain({ ...target, isRefund: true }, evmChain, async (network) => {
     const key = new Key(secret, Number(network.chainId))
     const funder = new Funder(network, key, target.spec, target.say)
     await runInterruptibly(network, target.signal, () => funder.findSenders(target.signal))

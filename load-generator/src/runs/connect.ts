@@ -16,8 +16,10 @@ import {
 } from '../drivers/chain/network.ts'
 import { formatMs } from '../result/number-text.ts'
 import {
+  ChainInputError,
   type ChainInputs,
   type ChainSpec,
+  findMoneyProblems,
   formatEndpointUrl,
   parseEndpointUrl,
   parseHttpHeader,
@@ -29,16 +31,19 @@ export interface ChainTarget {
   readonly spec: ChainSpec
   readonly inputs: ChainInputs
   readonly signal: AbortSignal
+  /** Set if the work only returns the money of earlier loads. */
+  readonly isRefund?: true
   /** Receives a message for each step, for the plan's cost and for warnings. None has a secret. */
   readonly say: (text: string) => void
 }
 
 /**
  * Checks the endpoints, times their blocks, and closes the connections after `work`.
- * @throws {ChainInputError} for another chain than is described; {LoadError} without an answer.
+ * @throws {ChainInputError} for another chain than is described, or for one with real money that
+ * the settings do not guard; {LoadError} without an answer.
  */
 export async function withConnectedChain<Result>(
-  { spec, inputs, signal, say }: ChainTarget,
+  { spec, inputs, signal, say, isRefund }: ChainTarget,
   chain: Chain,
   work: (network: Network) => Promise<Result>,
   share: Share = WHOLE,
@@ -49,6 +54,8 @@ export async function withConnectedChain<Result>(
     const hasFunder = inputs.funder !== undefined
     const network = await runInterruptibly(access, signal, async () => {
       const identities = await identifyEndpoints(access, spec, say, inputs.isOneNetwork)
+      const problems = inputs.isOneNetwork ? [] : findMoneyProblems(spec, identities, !isRefund)
+      if (problems.length > 0) throw new ChainInputError(problems)
       await waitUntilSynced(access, say)
       await chain.checkNodes?.(endpoints)
       say(

@@ -3,7 +3,11 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { test } from 'node:test'
-import { parseEndpointList, findChainProblems } from '../../src/workload/profiles/chain-spec.ts'
+import {
+  parseEndpointList,
+  findChainProblems,
+  findMoneyProblems,
+} from '../../src/workload/profiles/chain-spec.ts'
 import { Endpoint } from '../../src/drivers/chain/endpoint.ts'
 import { parseSignedFile } from '../../src/drivers/chain/signed-file.ts'
 import { cometbftChain } from '../../src/drivers/cometbft/cometbft-chain.ts'
@@ -24,13 +28,30 @@ test('what a proxy repeats of a URL is not shown, nor are its control characters
   assert.deepEqual(replies, [{ error: ' [2J/v3/…?key=… /v3/…?key=… Basic …' }])
 })
 
-test('a chain id and spendMax are required unless the endpoint is on loopback', () => {
+test('a chain id and spendMax are required at once for an endpoint that is not on loopback', () => {
   const missing = (url: string) =>
     findChainProblems({ kind: 'evm' }, { endpoints: [url], funder: '' }).map(({ path }) => path)
   for (const url of ['localhost:8545', 'http://127.0.0.2', 'https://[::1]:1/a'])
     assert.deepEqual(missing(url), [])
   for (const url of ['http://127.0.0.1.example.org', 'http://localhost@example.org', 'node:8545'])
     assert.deepEqual(missing(url), ['chainId', 'spendMax'])
+})
+
+test('on loopback they are required unless every node is one for development', () => {
+  const count = (...nodes: string[]) => {
+    const identities = nodes.map((node) => {
+      const [chainId = '', client = ''] = node.split(' ')
+      return { chainId, client }
+    })
+    return findMoneyProblems({ kind: 'evm' }, identities, true).length
+  }
+  const free = ['1337 Geth/v1.17', '31337 unknown', '1 anvil/v1.7.1', '170000001 shardnet/v0.5.0']
+  for (const node of free) assert.equal(count(node), 0, node)
+  for (const node of ['1 Geth/v1.17', '8453 unknown', '56 Geth/anvil/v1.17'])
+    assert.equal(count(node), 2, node)
+  assert.equal(count('1 anvil/v1.7.1', '1 Geth/v1.17'), 2)
+  const real = [{ chainId: '1', client: 'Geth' }]
+  assert.deepEqual(findMoneyProblems({ kind: 'evm', profile: 'none' }, real, true), [])
 })
 
 test('a file of signed transactions is refused at its first bad line', () => {

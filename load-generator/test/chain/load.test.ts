@@ -28,7 +28,7 @@ async function setUp(context: TestContext, lastWords: RegExp, spec: Partial<Chai
   node.balances.set(FUNDER.address, ETHER)
   const endpoint = must((await node.listen(context)).endpoints[0], 'the node has an endpoint')
   const options = {
-    spec: { kind: 'evm', accounts: 2, ...spec },
+    spec: { kind: 'evm', accounts: 2, chainId: '1', spendMax: '1ether', ...spec },
     inputs: { endpoints: [endpoint.name], funder: SECRET },
     arrivals: { process: 'constant', schedule: [{ rate: 2, forMs: 1_000 }] },
     criteria: resolveCriteria(CriteriaSpec.parse({})),
@@ -51,6 +51,19 @@ for (const method of ['eth_chainId', 'eth_getBalance', 'eth_sendRawTransaction']
     await assert.rejects(runChainLoad(options), /interrupted/)
     assert.equal(rejected, 1)
   })
+
+test('a real network on loopback gets no transaction without a chain id and spendMax', async (context) => {
+  const { node, options } = await setUp(context, /^Funding/)
+  const unguarded = { ...options, spec: { kind: 'evm' } } as const
+  const both = /^chainId: .* money of chain 1 may be real, got none\nspendMax: .*, got none$/
+  await assert.rejects(runChainLoad(unguarded), { message: both })
+  const named = { ...options, spec: { kind: 'evm', chainId: '1' } } as const
+  await assert.rejects(runChainLoad(named), { message: /^spendMax: [^\n]*$/ })
+  await assert.rejects(refundSenders(unguarded), { message: /^chainId: [^\n]*$/ })
+  assert.deepEqual([node.balanceOf(FUNDER.address), node.pool], [ETHER, []])
+  const inputs = { ...options.inputs, isOneNetwork: true }
+  await assert.rejects(runChainLoad({ ...unguarded, inputs }), /interrupted/)
+})
 
 test('the refund after an interruption waits for a limit', async (context) => {
   const { node, options } = await setUp(context, /limits requests/)

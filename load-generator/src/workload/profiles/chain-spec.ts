@@ -42,7 +42,9 @@ export const ChainSpec = z.strictObject({
     .min(1)
     .max(64)
     .optional()
-    .describe('The id that the endpoints must report; required unless all are on loopback.'),
+    .describe(
+      'The id that the endpoints must report; required unless they are a development chain on loopback.',
+    ),
   finality: z
     .enum(['latest', 'safe', 'finalized'])
     .optional()
@@ -74,7 +76,7 @@ export const ChainSpec = z.strictObject({
       'Number of sender accounts; if left out, the transactions per block, from 10 to 2,000.',
     ),
   spendMax: Amount.optional().describe(
-    'Maximum amount that the funder may spend; required unless all endpoints are on loopback.',
+    'Maximum amount that the funder may spend; required unless the endpoints are a development chain on loopback.',
   ),
   feeCap: Amount.optional().describe(
     'Maximum fee per unit of gas; 32 times the base fee plus twice the tip if left out.',
@@ -115,8 +117,8 @@ export interface ChainInputs {
   /** The endpoints' names in messages and results; by default their origins. */
   readonly names?: readonly string[]
   /**
-   * Whether the nodes were started from one genesis, so that different first blocks are a fork and
-   * no mistake.
+   * Whether the run has started the nodes from one genesis, so that different first blocks are a
+   * fork and no mistake, and their money is worth nothing.
    */
   readonly isOneNetwork?: boolean
   /** HTTP headers for all endpoints, each as `Name: value`. */
@@ -205,7 +207,6 @@ export function findChainProblems(
     paths
       .filter((path) => applies && given[path] !== undefined)
       .map((path) => ({ path, expected: `no value together with ${beside}`, got: 'one' }))
-  const remote = 'since an endpoint is on another machine'
   return [
     ...findEndpointProblems(inputs.endpoints, spec),
     ...(inputs.headers ?? []).flatMap((text, index) =>
@@ -217,8 +218,7 @@ export function findChainProblems(
           }
         : [],
     ),
-    ...needs(isRemote && !isDriver, 'chainId', `the id of the chain that you mean, ${remote}`),
-    ...needs(isRemote && isFunded && spends, 'spendMax', `an amount such as 10ether, ${remote}`),
+    ...(isRemote && !isDriver ? findMissingGuards(spec, spends, REMOTE) : []),
     ...needs(isFunded, 'funder', 'the private key of an account that pays for the load'),
     ...needs(profile === 'call', 'contract', 'the address of the contract to call'),
     ...needs(profile === 'signed', 'file', 'a file of signed transactions'),
@@ -238,6 +238,39 @@ export function findChainProblems(
         ]
       : []),
     ...refuses(spec.finality !== undefined, ['confirmations'], 'a finality tag'),
+  ]
+}
+
+const REMOTE = 'an endpoint is on another machine'
+/** The default chain ids of geth --dev, and of anvil and Hardhat. */
+const DEVELOPMENT_IDS = new Set(['1337', '31337'])
+/** Matches the client versions of the nodes whose money is worth nothing under any chain id. */
+const DEVELOPMENT_CLIENT = /^(?:anvil|HardhatNetwork|edr|shardnet)\//
+
+/**
+ * Lists the settings that a load with a funder lacks, given what its endpoints say they are. An
+ * address on loopback proves nothing, since it may be a forwarded port or a real network's node.
+ * @param spends false for a refund, which needs no `spendMax`.
+ */
+export function findMoneyProblems(
+  spec: ChainSpec,
+  identities: readonly { readonly chainId: string; readonly client: string }[],
+  spends: boolean,
+): LoadProblem[] {
+  const real = identities.find(
+    ({ chainId, client }) => !DEVELOPMENT_IDS.has(chainId) && !DEVELOPMENT_CLIENT.test(client),
+  )
+  if (real === undefined || !needsFunder(spec)) return []
+  return findMissingGuards(spec, spends, `the money of chain ${real.chainId} may be real`)
+}
+
+/** Lists which of `chainId` and `spendMax` a load lacks that needs them for this reason. */
+function findMissingGuards(spec: ChainSpec, spends: boolean, reason: string): LoadProblem[] {
+  const needs = (path: 'chainId' | 'spendMax', what: string) =>
+    spec[path] === undefined ? [{ path, expected: `${what}, since ${reason}`, got: 'none' }] : []
+  return [
+    ...needs('chainId', 'the id of the chain that you mean'),
+    ...(spends && needsFunder(spec) ? needs('spendMax', 'an amount such as 10ether') : []),
   ]
 }
 

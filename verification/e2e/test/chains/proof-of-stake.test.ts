@@ -89,7 +89,8 @@ test('a node that stands still holds up no money, wherever its URL is', async (c
   }
   await until('the nodes', async () => (await readNonce()) === 0, { withinMs: WAIT_MS })
   user.write('key', KEY)
-  const flags = `--chain evm --target ${urls.join(' ')} --key-file key --rate 10 --duration 20s`
+  const money = '--key-file key --chain-id 4242 --spend-max 100ether'
+  const flags = `--chain evm --target ${urls.join(' ')} ${money} --rate 10 --duration 20s`
   const first = user.load(flags)
   await until('the payments', async () => (await readNonce()) > 5, { withinMs: WAIT_MS })
   user.write('.programs/proof-of-stake/net/0/stand-still', '')
