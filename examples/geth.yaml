@@ -7,6 +7,7 @@ spec:
   validatorsPerShard: 4
   program:
     chain: { kind: evm }
+    tolerates: third # Every signer counts the same.
     ports: { rpc: 18545, peers: [18546], step: 10 }
     env: { PROGRAM: geth }
     setup: |

@@ -3,6 +3,7 @@ import { Tally } from '../src/counting/tally.ts'
 import { assembleFigures } from '../src/analysis/assemble.ts'
 import type { Criteria } from '../src/analysis/criteria.ts'
 import type { LoadResult, SafetyCheck } from '../src/result/result.ts'
+import type { ChainResult } from '../src/result/chain-shape.ts'
 import type { RunEvent } from '../src/result/event-shape.ts'
 import type { Unseen } from '../src/result/unseen-shape.ts'
 import { judgeRun } from '../src/verdict/verdict.ts'
@@ -27,6 +28,7 @@ export interface RunScript {
   readonly interrupted?: boolean
   readonly isLate?: boolean
   readonly latencyMs?: number
+  readonly chain?: ChainResult
 }
 
 /** The result of such a run, by the same code as that of a real one. */
@@ -72,5 +74,9 @@ export function resultOf(script: RunScript): LoadResult {
     return { kind: 'note', from: figures.startedAt, text, deviation: true } as const
   })
   const events = [...figures.events, ...(script.events ?? [])]
-  return judgeRun({ ...figures, events }, deviations, script.safety)
+  return judgeRun(
+    { ...figures, events, ...(script.chain && { chain: script.chain }) },
+    deviations,
+    script.safety,
+  )
 }

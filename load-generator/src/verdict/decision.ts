@@ -14,10 +14,13 @@ import { CRITERIA } from './table.ts'
 /**
  * Decides the verdict of a run. Each criterion that applies returns its findings, and the gravest
  * decides. The findings that give the same verdict become its reasons, and the others its notes.
+ * @param excused the run with every excuse that it may have, if its outages are not known.
  */
-export function decideVerdict(run: JudgedRun): Verdict {
+export function decideVerdict(run: JudgedRun, excused: JudgedRun | null): Verdict {
   const judged = CRITERIA.filter(({ applies }) => applies?.(run) ?? true).map((criterion) => {
-    return { ...criterion, ...criterion.judge(run) }
+    const judgement = criterion.judge(run)
+    const findings = excused && keepCertain(judgement, criterion.judge(excused))
+    return { ...criterion, ...judgement, ...(findings && { findings }) }
   })
   const areFiguresSpoilt = judged.some(({ findings }) => findings.some(spoilsFigures))
   const criteria = judged.map((each) =>
@@ -35,6 +38,27 @@ export function decideVerdict(run: JudgedRun): Verdict {
     notes: [...notes.difference(reasons)],
     criteria: criteria.map(toOutcome),
   }
+}
+
+const STAKE_DOUBT =
+  'The validators that were away may have had a third of the stake, which this chain does not tell. If all have the same stake, set program.tolerates to third or minority'
+
+/**
+ * Keeps of a criterion's findings what holds both without excuses and with all that are possible.
+ * One that depends on them leaves the run undecided.
+ */
+function keepCertain({ findings }: Judgement, excused: Judgement): readonly Finding[] {
+  const decides = ({ gravity }: Finding) => GRAVITIES[gravity][0] !== 'passed'
+  const [gravest] = sortByGravity(findings.filter(decides))
+  if (gravest === undefined) return findings
+  const certain = excused.findings.filter(decides)
+  const isCertain = certain.some(({ gravity }) => gravity === gravest.gravity)
+  const word = () => [...findings.filter(decides).flatMap((each) => each.word()), STAKE_DOUBT]
+  return [
+    ...findIf(!isCertain, 'undecided', 'unknownStakes', word),
+    ...certain,
+    ...findings.filter((each) => !decides(each)),
+  ]
 }
 
 function leaveUnjudged({ expected, measured }: Judgement): Judgement {

@@ -7,6 +7,10 @@
  * that tolerates a minority is beyond its tolerance when half are away.
  * `account.ts` turns these outages into excuses.
  *
+ * If a program neither reports its powers nor says what it tolerates, one node may have nearly all
+ * the stake, or nearly none. Then only the absence of all is known to be an outage, and
+ * `decision.ts` also judges the run as if every absence were one.
+ *
  * Evictions can also take a shard beyond its tolerance. The chain is not to blame then either, but
  * the run is not the one that was specified.
  */
@@ -31,6 +35,24 @@ export function findOutages(figures: LoadFigures): readonly Outage[] {
     (outage) => planned.length < stops.length && subtractSpans([outage], faultsOf(outage.shard))[0],
   )
   return [...listPauses(figures), ...byFaults, ...byEvictions]
+}
+
+/** Whether nothing tells how many of a program's validators may be away. */
+function hasUnknownStakes({ chain }: LoadFigures): boolean {
+  const program = chain?.program
+  return program?.tolerates === undefined && program?.votingPowers.length === 0
+}
+
+/**
+ * Changes figures so that every absence of a validator is an outage; null if their outages are
+ * known, or nobody was away.
+ */
+export function assumeOutages(figures: LoadFigures): LoadFigures | null {
+  const isStop = ({ stopped = [] }: RunEvent) => stopped.length > 0
+  if (!hasUnknownStakes(figures) || !figures.events.some(isStop)) return null
+  const stopped = listCommittees(figures).flatMap(({ members }) => members)
+  const events = figures.events.map((event) => (isStop(event) ? { ...event, stopped } : event))
+  return { ...figures, events }
 }
 
 /** Returns a function that lists the periods of a shard; all of them for the network (null). */
@@ -85,7 +107,8 @@ function findStoppages(
   stops: readonly RunEvent[],
   cause: Outage['cause'],
 ): readonly Outage[] {
-  const parts = figures.chain?.program?.tolerates === 'minority' ? 2 : 3
+  const ofProgram = figures.chain?.program?.tolerates === 'minority' ? 2 : 3
+  const parts = hasUnknownStakes(figures) ? 1 : ofProgram
   const absences = stops.flatMap(({ atMs, untilMs = atMs, stopped = [] }) =>
     stopped.map((id) => ({ id, atMs, untilMs })),
   )

@@ -25,6 +25,7 @@ import { measureEventEffect } from './effect.ts'
 import { isBehind, type JudgedRun, NOT_CHECKED, prepareRun } from './judged-run.ts'
 import { listDeviations } from './run-checks.ts'
 import { hasStalled } from './progress.ts'
+import { assumeOutages } from './tolerance.ts'
 
 /**
  * Turns the figures of a run, the events of its testnet and the outcome of the audit into a result
@@ -49,11 +50,14 @@ export function judgeRun(
         measureEventEffect(event, figures, all)
       return effect ? { ...event, effect } : event
     })
-  const whole = applyDisturbances(prepareRun({ ...figures, events }))
-  const run = prepareRun(whole, safety, reported !== undefined)
-  const { format, name, ...rest } = whole
+  const prepare = (whole: LoadFigures) =>
+    prepareRun(applyDisturbances(prepareRun(whole)), safety, reported !== undefined)
+  const run = prepare({ ...figures, events })
+  const assumed = assumeOutages({ ...figures, events })
+  const verdict = decideVerdict(run, assumed && prepare(assumed))
+  const { format, name, ...rest } = run.figures
   const deviations = [...listDeviations(run)]
-  return { format, name, verdict: decideVerdict(run), deviations, safety, ...rest }
+  return { format, name, verdict, deviations, safety, ...rest }
 }
 
 /**

@@ -4,7 +4,7 @@ import { createServer } from 'node:http'
 import { test } from 'node:test'
 import { until } from '@shardnet/node/until'
 import { z } from 'zod'
-import { findChainBottleneck, summariseGas } from '../../src/analysis/chain-limit.ts'
+import { findChainBottleneck } from '../../src/analysis/chain-limit.ts'
 import { Endpoint } from '../../src/drivers/chain/endpoint.ts'
 import { mergeChainEvents } from '../../src/drivers/chain/block-gaps.ts'
 import { askAnyEndpoint } from '../../src/drivers/chain/network.ts'
@@ -16,42 +16,8 @@ import type { ChainResult } from '../../src/result/chain-shape.ts'
 import { listVerdictCaveats } from '../../src/verdict/caveats.ts'
 import { findOutages } from '../../src/verdict/tolerance.ts'
 import { judgeRun } from '../../src/verdict/verdict.ts'
-import { exampleFigures } from '../example-result.ts'
-
-/** A chain whose blocks have room for 100 transactions. */
-function chainWith(transactions: number): ChainResult {
-  const block = {
-    atMs: 0,
-    transactions,
-    used: transactions,
-    limit: 100,
-    baseFee: 7,
-    nextBaseFee: 7,
-  }
-  const blocks = Array.from({ length: 20 }, (_, height) => ({ ...block, height }))
-  return {
-    kind: 'evm',
-    chainId: '1',
-    endpoints: [],
-    quorum: 1,
-    finality: 'latest',
-    isFinal: false,
-    isIdle: false,
-    pollMs: 25,
-    profile: 'transfer',
-    call: null,
-    senders: null,
-    reorganisations: 0,
-    dropped: 0,
-    repeated: 0,
-    limits: [],
-    lostByCause: {},
-    answerP90Ms: 1,
-    agreement: { findings: [], compared: 0, openFork: null },
-    gas: summariseGas(blocks, 1_000, Infinity),
-    money: null,
-  }
-}
+import { chainWith, exampleFigures } from '../example-result.ts'
+import { resultOf, type RunScript } from '../scripted-run.ts'
 
 test('a testnet’s RPC node is the bottleneck while it lags, after a full processor', () => {
   const limitOf = (cpu: number, behindShare: number) => {
@@ -102,6 +68,27 @@ test('a fault excuses only the Ethereum chains that its validators serve at the 
   assert.deepEqual(placesOut(1_000, '0/1', '1/2'), [1])
   assert.deepEqual(placesOut(12_000, '0/1', '0/2'), [], 'a committee of seven tolerates two')
   assert.deepEqual(placesOut(12_000, '0/1', '0/2', '0/6'), [0, 1])
+})
+
+test('a verdict that depends on stakes which a program does not tell is undecided', () => {
+  const judge = (stopped: string[], script: RunScript, tolerates?: 'third') => {
+    const program = { ends: [], upgrades: [], votingPowers: [], ...(tolerates && { tolerates }) }
+    const events = [{ kind: 'fault' as const, atMs: 5_000, untilMs: 45_000, text: '', stopped }]
+    return resultOf({ seconds: 180, chain: { ...chainWith(40), program }, events, ...script })
+      .verdict
+  }
+  const stall = { withoutBlocks: [5, 45] } as const
+  const one = ['1/0']
+  const two = [...one, '1/1']
+  const all = [...two, '1/2', '1/3']
+  // One node may have most of the stake, and two may have little.
+  assert.deepEqual([judge(one, stall).kind, judge(two, stall).kind], ['undecided', 'undecided'])
+  assert.match(judge(two, stall).reasons.join(), /no block for 41.* set program\.tolerates/)
+  assert.deepEqual([judge(two, {}).kind, judge(all, stall).kind], ['passed', 'passed'])
+  assert.equal(judge(two, { withoutBlocks: [100, 140] }).kind, 'failed', 'nobody is away then')
+  assert.equal(judge(one, { withoutBlocks: [5, 120] }).kind, 'failed', 'it outlasts the fault')
+  const counted = [one, two].map((stopped) => judge(stopped, stall, 'third').kind)
+  assert.deepEqual(counted, ['failed', 'passed'])
 })
 
 test('a late generator is the bottleneck only while blocks have room', () => {

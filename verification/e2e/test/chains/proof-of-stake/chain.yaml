@@ -7,6 +7,7 @@ spec:
   validatorsPerShard: 4
   program:
     chain: { kind: evm }
+    tolerates: third
     ports: { rpc: 28545, peers: [28546, 28547], step: 10 }
     env: { PROGRAM: geth, VOTES: 'yes' }
     catchUp: 40s
