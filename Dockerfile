@@ -1,7 +1,7 @@
 # Validator, RPC node, load generator and operator in one image; `npm run image` makes it without a container engine.
 #
-#   docker buildx build --tag registry.example/shardnet:0.5.0 .
-#   docker buildx build --platform linux/amd64,linux/arm64 --tag registry.example/shardnet:0.5.0 --push .
+#   docker buildx build --tag registry.example/shardnet:0.6.0 .
+#   docker buildx build --platform linux/amd64,linux/arm64 --tag registry.example/shardnet:0.6.0 --push .
 #
 # Nothing runs on the architecture that it is built for, so no emulation is needed. Both ways take every file of the
 # image from the same program (tools/image.ts): what is tested is what ships.
