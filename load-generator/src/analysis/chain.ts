@@ -1,6 +1,11 @@
 import { describeBaseFee, findChainBottleneck, summariseGas } from './chain-limit.ts'
 import { addUnsteadiness } from './steady-state.ts'
-import type { ChainObservation, ChainResult, EndpointLimit } from '../result/chain-shape.ts'
+import type {
+  ChainObservation,
+  ChainResult,
+  EndpointLimit,
+  Surplus,
+} from '../result/chain-shape.ts'
 import type { LoadFigures } from '../result/result.ts'
 
 /** The fraction of a run after which the base fee's trend is tested, even during the warm-up. */
@@ -71,11 +76,16 @@ export function mergeObservations(
     limits: mergeLimits(one.limits, other.limits),
     dropped: one.dropped + other.dropped,
     repeated: one.repeated + other.repeated,
+    ...(one.surplus && other.surplus && { surplus: mergeSurplus(one.surplus, other.surplus) }),
     reorganisations: Math.max(one.reorganisations, other.reorganisations),
     answerP90Ms: answersMs.length === 0 ? null : Math.max(...answersMs),
     findings: [...new Set([...one.findings, ...other.findings])],
     openFork: one.openFork ?? other.openFork,
   }
+}
+
+function mergeSurplus(one: Surplus, other: Surplus): Surplus {
+  return { count: one.count + other.count, first: one.first ?? other.first }
 }
 
 /**

@@ -74,6 +74,19 @@ const Finalized = z.strictObject({
 /** The progress of a chain's finalized block during a run: its heights and its longest pause. */
 export type Finalized = z.infer<typeof Finalized>
 
+const Surplus = z.strictObject({
+  count,
+  first: z
+    .strictObject({
+      id: z.string(),
+      height: count,
+      submitted: count.describe('Number of times that it had been submitted.'),
+    })
+    .nullable(),
+})
+/** The entries of a driver's blocks that no submission of the load explains. */
+export type Surplus = z.infer<typeof Surplus>
+
 const counted = {
   testnet: z
     .strictObject({
@@ -96,6 +109,9 @@ const counted = {
   ),
   repeated: count.describe(
     'Number of transactions that succeeded more than once. Each counts once.',
+  ),
+  surplus: Surplus.optional().describe(
+    'Set for a driver: the writes that blocks listed more often than they were submitted.',
   ),
   finalized: Finalized.optional().describe(
     'The block with the tag finalized, or with safe if that counts; absent on a chain without it.',

@@ -66,6 +66,11 @@ export type ProgramResult = z.infer<typeof ProgramResult>
 export const Recovery = z.strictObject({
   withinMs: ms.describe('The time that they had.'),
   height: count.describe('The block that all had to reach after the load.'),
+  hasWritten: z
+    .boolean()
+    .nullable()
+    .optional()
+    .describe('Whether a write after the load came into a block; null if none could be made.'),
   reached: count.describe('Number of endpoints that did.'),
   lagging: z
     .array(

@@ -74,7 +74,7 @@ export async function runChainLoadShare(
 }
 
 async function runOnChain(options: ChainLoadOptions, chain: Chain, team: GeneratorTeam) {
-  const { inputs, arrivals, criteria, seed, signal } = options
+  const { inputs, arrivals, criteria, seed } = options
   const signed = inputs.file === undefined ? null : parseSignedFile(inputs.file, chain)
   const secret =
     inputs.funder === undefined ? null : (await loadEvm()).parsePrivateKey(inputs.funder)
@@ -96,16 +96,20 @@ async function runOnChain(options: ChainLoadOptions, chain: Chain, team: Generat
     return runChainLoadOrSearch(options, { network, source, senders: null }, search, team)
   }
   const runAndReview = async (network: Network) =>
-    addReview(await addLastingFork(await run(network), network, inputs), network, signal)
+    addReview(await addLastingFork(await run(network), network, inputs), network, options)
   return withConnectedChain(options, chain, runAndReview, team.share)
 }
 
 /** Adds to a run's figures what its chain finds when it looks back on the load. */
-async function addReview(result: LoadFigures | null, network: Network, signal: AbortSignal) {
-  if (!result?.chain || result.interrupted || result.chain.agreement.findings.length > 0)
-    return result
-  const review = await network.chain.review?.(network.endpoints, result, signal)
-  if (review === undefined) return result
+async function addReview(
+  result: LoadFigures | null,
+  { chain, endpoints }: Network,
+  { inputs, signal }: ChainLoadOptions,
+) {
+  if (!result?.chain || result.interrupted || chain.review === undefined) return result
+  if (result.chain.agreement.findings.length > 0) return result
+  await inputs.beforeReview?.(result)
+  const review = await chain.review(endpoints, result, signal)
   const agreement = { ...result.chain.agreement, findings: [...review.findings] }
   const events = [...result.events, ...review.events]
   return { ...result, events, interrupted: signal.aborted, chain: { ...result.chain, agreement } }

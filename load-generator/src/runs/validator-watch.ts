@@ -19,6 +19,7 @@ import {
 } from '../drivers/chain/catch-up.ts'
 import { type Endpoint, RpcError, catchRpcError } from '../drivers/chain/endpoint.ts'
 import { type ChainEndpoints, readHeight } from '../drivers/chain/network.ts'
+import { WriteProbe } from '../drivers/chain/write-probe.ts'
 import {
   readValidatorAddress,
   readConsensusRound,
@@ -65,6 +66,8 @@ interface LoadEnd {
   readonly finalized: number
   /** Whether the chain makes blocks only when it has transactions. */
   readonly isIdle: boolean
+  /** Whether the load made its own transactions, so that the chain takes more of their kind. */
+  readonly takesWrites: boolean
 }
 
 type Lagging = Recovery['lagging'][number]
@@ -166,10 +169,9 @@ export class ValidatorWatch {
     const finalized = Math.max(load.finalized, ...(await this.#readFinalized(honest)).values())
     // A block's signatures are complete only in the next one.
     const readBlocks = this.#votes === null || load.isIdle ? 0 : 1
-    const newBlocks = load.isIdle ? 0 : 1 + readBlocks
-    const { height, lacking, fork } = await this.catchUp(
-      // Validators that have restarted may show less than they had.
-      (highest) => Math.max(highest, load.height) + newBlocks,
+    const { height, lacking, fork, hasWritten } = await this.#awaitNewBlock(
+      load,
+      readBlocks,
       mayWait,
     )
     const reached = honest.filter((each) => lacking.every(({ endpoint }) => endpoint !== each))
@@ -182,6 +184,7 @@ export class ValidatorWatch {
       if (fork === null && waitsFor.length > 0 && mayWait(waitsFor)) continue
       const recovery = {
         height,
+        hasWritten,
         reached: reached.length,
         lagging: await Promise.all(lacking.map((each) => this.#examine(each))),
         silent,
@@ -209,6 +212,28 @@ export class ValidatorWatch {
         (_, validator) => powers.get(this.#addresses.get(validator) ?? '') ?? 0,
       ),
     }))
+  }
+
+  /** Waits until the honest validators have the same new block and, if possible, a new write. */
+  async #awaitNewBlock(load: LoadEnd, readBlocks: number, mayWait: MayWait) {
+    const { honest } = this.#options
+    const { chain } = this.#access
+    const endpoints = honest.map((validator) => this.#endpoint(validator))
+    const probe = load.takesWrites ? WriteProbe.open(chain, endpoints) : null
+    let hasFailed = false
+    const writing = probe?.commit(() => !hasFailed && !chain.broken?.aborted && mayWait(honest))
+    // On a chain that makes blocks on demand, the write's block is the new one.
+    if (load.isIdle) await writing
+    const newBlocks = load.isIdle ? 0 : 1 + readBlocks
+    const found = await this.catchUp(
+      // Validators that have restarted may show less than they had.
+      (highest) => Math.max(highest, load.height) + newBlocks,
+      mayWait,
+    )
+    hasFailed = found.fork !== null || found.lacking.length > 0
+    const hasWritten = (await writing) ?? null
+    chain.broken?.throwIfAborted()
+    return { ...found, hasWritten }
   }
 
   #endpoint(validator: number): Endpoint {

@@ -187,6 +187,7 @@ function endSearchIfSpoilt(
     search: summarizeSearch(state, { limit: 'spoilt', knee, endedBecause }, null),
   })
   if (run.chain?.agreement.findings.length) return endSearch('The endpoints disagree.')
+  if (run.chain?.surplus?.count) return endSearch('Blocks have writes that were not submitted.')
   if (run.scenario?.outcome === 'broken') return endSearch('The invariant is broken.')
   const failed = endSearch('Transactions failed for another cause than their rate.')
   if (

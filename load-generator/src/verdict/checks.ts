@@ -65,6 +65,18 @@ export function judgeAgreement({ figures }: JudgedRun): Judgement {
   }
 }
 
+export function judgeSurplus({ figures }: JudgedRun): Judgement {
+  const { count, first } = must(figures.chain?.surplus, 'the run has a driver')
+  const findings = findIf(count > 0, 'failed', first?.submitted ? 'repeated' : 'invented', () => {
+    const { id, height, submitted } = must(first, 'a surplus has a first write')
+    const times = ['never', 'only once'][submitted] ?? `only ${formatCount(submitted)} times`
+    const how =
+      submitted === 0 ? `, which was ${times} submitted` : ` again, which was submitted ${times}`
+    return `Blocks have writes that the load did not submit so often: ${formatCount(count)}. First, block ${height} lists ${id}${how}`
+  })
+  return { expected: 'none', measured: formatCount(count), findings }
+}
+
 export function judgeFailures({ figures, failures, criteria }: JudgedRun): Judgement {
   const { sent, unobserved } = figures.counts
   const allowed = criteria.failedShareMax

@@ -8,6 +8,8 @@ import { findIf, type Judgement, truncateSentences } from './finding.ts'
 import type { JudgedRun } from './judged-run.ts'
 
 const ROUNDS_REPORTED_MIN = 3
+const NO_NEW_BLOCK =
+  'The chain makes blocks only on demand, and a fault outlasted the load, so nothing shows that the chain goes on. Let the fault end during the load'
 
 /** Judges the ends of all supervised processes: a testnet's and a program's. */
 export function judgeCrashes({ figures: { events, chain } }: JudgedRun): Judgement {
@@ -37,7 +39,12 @@ function recoveryOf({ figures }: JudgedRun): Recovery {
 }
 
 export function judgeRecovery(run: JudgedRun): Judgement {
-  const { lagging, height, reached, withinMs, clients } = recoveryOf(run)
+  const { lagging, height, reached, withinMs, clients, hasWritten } = recoveryOf(run)
+  const { events, window, chain } = run.figures
+  const isUnseen = chain?.isIdle === true && hasWritten === null
+  const hasLateFault = events.some(
+    ({ kind, atMs, untilMs = atMs }) => kind === 'fault' && untilMs >= window.toMs,
+  )
   const within = `within ${formatDuration(withinMs)} of the load’s end`
   const reasons = [...Map.groupBy(lagging, ({ head }) => head)].map(([head, group]) => {
     const who = capitalize(formatValidators(group.map(({ validator }) => validator)))
@@ -48,10 +55,16 @@ export function judgeRecovery(run: JudgedRun): Judgement {
     expected: `all have the same new block ${within}`,
     measured: `${reached} of ${clients.length}`,
     // A validator that has exited is not listed as lagging: the check of crashes gives its reason.
-    findings: findIf(reached < clients.length, 'failed', 'lagging', () => [
-      ...truncateSentences(reasons, 'such validators'),
-      ...describeConsensus(lagging),
-    ]),
+    findings: [
+      ...findIf(reached < clients.length, 'failed', 'lagging', () => [
+        ...truncateSentences(reasons, 'such validators'),
+        ...describeConsensus(lagging),
+      ]),
+      ...findIf(reached === clients.length && hasWritten === false, 'failed', 'noWrite', () => {
+        return `The chain took no new transaction into a block ${within}`
+      }),
+      ...findIf(isUnseen && hasLateFault, 'undecided', 'noNewBlock', () => NO_NEW_BLOCK),
+    ],
   }
 }
 

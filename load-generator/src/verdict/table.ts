@@ -14,6 +14,7 @@ import {
   judgeLosses,
   judgeMoves,
   judgeSafety,
+  judgeSurplus,
 } from './checks.ts'
 import { judgeFinality } from './finality.ts'
 import type { Judgement } from './finding.ts'
@@ -65,6 +66,13 @@ export const CRITERIA: readonly Criterion[] = [
     isOptional: true,
   },
   {
+    name: 'surplus',
+    label: 'Surplus writes',
+    rule: 'A driver’s blocks list no write more often than it was submitted.',
+    applies: ({ figures }) => figures.chain?.surplus !== undefined,
+    judge: judgeSurplus,
+  },
+  {
     name: 'crashes',
     label: 'Crashes of processes',
     rule: 'No supervised validator or RPC node ends unasked.',
@@ -75,7 +83,7 @@ export const CRITERIA: readonly Criterion[] = [
   {
     name: 'recovery',
     label: 'Recovery of the validators',
-    rule: 'A program’s validators reach one block after the load.',
+    rule: 'A program’s validators reach one new block after the load, and order one more write.',
     applies: hasRecovery,
     judge: judgeRecovery,
   },

@@ -11,6 +11,7 @@ import { CriteriaSpec, resolveCriteria } from '../../src/analysis/criteria.ts'
 import { Endpoint } from '../../src/drivers/chain/endpoint.ts'
 import { OwnChain } from '../../src/drivers/own/own-chain.ts'
 import { runChainLoad } from '../../src/runs/chain-load.ts'
+import { ValidatorWatch } from '../../src/runs/validator-watch.ts'
 import { judgeRun } from '../../src/verdict/verdict.ts'
 import { WHOLE } from '../../src/workload/share.ts'
 
@@ -21,13 +22,21 @@ class Log {
   readonly puts: string[] = []
   /** Whether an acknowledged write is dropped, given how many came before it. */
   drops = (_count: number) => false
+  /** The entries that follow a write, given how many writes there are. */
+  adds = (_count: number): string[] => []
+  /** Whether a node refuses writes, as a follower may. */
+  refuses = (_node: string) => false
+  /** Runs where a program's faults end. */
+  onLoadEnd = (): unknown => undefined
   /** The entry that a node shows. */
   shows = (_node: string, height: number) => this.ids[height - 1]
 
   async listen(context: TestContext): Promise<string[]> {
     const server = createServer((request, response) => {
       const [, node = '', method, word = ''] = (request.url ?? '').split('/')
-      if (method === 'put' && !this.drops(this.puts.push(word))) this.ids.push(word)
+      if (method === 'put' && this.refuses(node)) return void response.writeHead(503).end()
+      if (method === 'put' && !this.drops(this.puts.push(word)))
+        this.ids.push(word, ...this.adds(this.puts.length))
       const ids = method === 'block' ? [this.shows(node, Number(word)) ?? []].flat() : []
       response.end(JSON.stringify({ head: this.ids.length, ids }))
     })
@@ -43,14 +52,14 @@ function writeDriver(context: TestContext, changes = ''): string {
   const folder = mkdtempSync(join(tmpdir(), 'shardnet-driver-'))
   context.after(() => rmSync(folder, { recursive: true }))
   const text = `const get = async (url) => (await fetch(url)).json()
-    const made = []
+    const made = []; let copies = 0
     const correct = {
       next: (n) => (made.push('t' + n), { id: 't' + n }),
       submit: (url, { id }) => fetch(url + '/put/' + id),
       head: async (url) => (await get(url + '/head')).head,
       block: (url, height) => get(url + '/block/' + height),
     }
-    export default () => ({ ...correct, ${changes} })`
+    export default ({ run }) => ({ ...correct, ${changes} })`
   writeFileSync(join(folder, 'log.js'), text)
   return join(folder, 'log.js')
 }
@@ -58,7 +67,11 @@ function writeDriver(context: TestContext, changes = ''): string {
 async function load(context: TestContext, log: Log, changes = '', rate = 10) {
   const figures = await runChainLoad({
     spec: { kind: writeDriver(context, changes) },
-    inputs: { endpoints: await log.listen(context), names: ['one', 'two'] },
+    inputs: {
+      endpoints: await log.listen(context),
+      names: ['one', 'two'],
+      beforeReview: async () => log.onLoadEnd(),
+    },
     arrivals: { process: 'constant', schedule: [{ rate, forMs: 3_000 }] },
     criteria: resolveCriteria(CriteriaSpec.parse({})),
     seed: 1,
@@ -94,6 +107,13 @@ describe('a load through a driver', { concurrency: true }, () => {
     const id = log.puts.find((each) => !log.ids.includes(each))
     assert.ok(verdict.reasons.includes(`Lost: ${id}`), verdict.reasons.join('\n'))
     assert.doesNotMatch([...verdict.reasons, ...verdict.notes].join(), /confirmed no block/)
+  })
+
+  test('writes to the leader if a follower refuses', async (context) => {
+    const log = new Log()
+    log.refuses = (node) => node === '0'
+    const { counts, missed } = await load(context, log)
+    assert.deepEqual([missed, counts.committed, log.puts.length], [[], 30, 32])
   })
 
   test('sends a copy of what a pool has dropped', async (context) => {
@@ -150,6 +170,116 @@ describe('a load through a driver', { concurrency: true }, () => {
   ] as const)
     test(`has no result if the driver ${what}`, (context) =>
       assert.rejects(load(context, new Log(), changes), error))
+})
+
+describe('blocks that a load did not count', { concurrency: true }, () => {
+  test('fails for a fork in a block from before the load', async (context) => {
+    const log = new Log()
+    log.ids.push('a', 'b', 'c', 'd')
+    log.shows = (node, height) => (node === '1' && height === 1 ? 'z' : log.ids[height - 1])
+    const { chain, missed } = await load(context, log)
+    assert.deepEqual(missed, ['agreement'])
+    const finding = /^block 1 is \w+ \(a\) at one and \w+ \(z\) at two$/
+    assert.match(chain?.agreement.findings.join() ?? '', finding)
+  })
+
+  test('fails for what the end of the faults does to a counted block or a later one', async (context) => {
+    const spoil = (spoilt: number) => {
+      const log = new Log()
+      log.onLoadEnd = () => {
+        log.ids.push('a', 'b')
+        log.shows = (node, height) =>
+          node === '1' && height === spoilt ? 'z' : log.ids[height - 1]
+      }
+      return load(context, log)
+    }
+    const [counted, later] = await Promise.all([spoil(5), spoil(33)])
+    assert.deepEqual([counted.missed, later.missed], [['agreement'], ['agreement']])
+    assert.match(
+      counted.verdict.reasons.join(),
+      /block 5 was .* after the load is \w+ \(z\) at two/,
+    )
+    assert.match(later.verdict.reasons.join(), /block 33 is \w+ \(a\) at one and \w+ \(z\) at two/)
+  })
+
+  test('passes when a node has pruned blocks from before the load', async (context) => {
+    const log = new Log()
+    log.ids.push('a', 'b', 'c', 'd')
+    const changes =
+      "block: (url, h) => url.endsWith('/1') && h < 3 ? h.no.such : correct.block(url, h)"
+    const { missed, deviations } = await load(context, log, changes)
+    assert.deepEqual([missed, deviations], [[], []])
+  })
+
+  test('fails for a write that is applied twice, unless a pool may copy it', async (context) => {
+    const repeat = (changes: string) => {
+      const log = new Log()
+      log.adds = (count) => (count === 10 ? ['t4'] : [])
+      return load(context, log, changes)
+    }
+    const [alone, pooled] = await Promise.all([repeat(''), repeat('hasPool: true')])
+    assert.deepEqual([alone.missed, pooled.missed], [['surplus'], []])
+    assert.match(
+      alone.verdict.reasons.join(),
+      /block 11 lists t4 again, which was submitted only once/,
+    )
+  })
+
+  test('passes for a write that is applied twice because it was sent twice', async (context) => {
+    const log = new Log()
+    // The answer to the first copy is lost, and no block shows it until the second has come.
+    const changes = `submit: async (url, one) => {
+      await correct.submit(url, one)
+      if (one.id === 't9' && ++copies === 1) throw new Error('late')
+    }, head: async (url) => Math.min(await correct.head(url), copies < 2 ? 9 : Infinity)`
+    const { missed, chain } = await load(context, log, changes)
+    assert.deepEqual([missed, chain?.repeated, chain?.surplus?.count], [[], 1, 0])
+  })
+
+  test('fails for a write of this run that nobody submitted, but not for other clients’', async (context) => {
+    const invent = (change: (id: string) => string) => {
+      const log = new Log()
+      log.adds = (count) => (count === 10 ? [change(log.ids[0] ?? '')] : [])
+      return load(context, log, 'next: (n) => ({ id: run + n })')
+    }
+    const [own, other] = await Promise.all([invent((id) => `${id}x`), invent(() => 'other')])
+    assert.deepEqual([own.missed, other.missed], [['surplus'], []])
+    assert.match(own.verdict.reasons.join(), /block 11 lists \w+x, which was never submitted/)
+  })
+})
+
+describe('the recovery of a system that makes blocks on demand', { concurrency: true }, () => {
+  /** Waits for two nodes that had five blocks, of which the load saw two, for a number of polls. */
+  async function recover(context: TestContext, log: Log, pollsMax = Infinity) {
+    log.ids.push('a', 'b', 'c', 'd', 'e')
+    const driverFile = writeDriver(context)
+    const endpoints = await log.listen(context)
+    const watched = { kind: driverFile, driverFile, endpoints, honest: [0, 1] }
+    const watch = await ValidatorWatch.start({ ...watched, onHead: () => undefined })
+    context.after(() => watch.close())
+    let polls = 0
+    const end = { height: 2, finalized: -1, isIdle: true, takesWrites: true }
+    return watch.recover(end, () => polls++ < pollsMax)
+  }
+
+  test('needs a new write, which any node may take', async (context) => {
+    const log = new Log()
+    log.refuses = (node) => node === '0'
+    const { recovery, fork } = await recover(context, log)
+    const { height, reached, hasWritten } = recovery
+    assert.deepEqual([height, reached, hasWritten, fork], [6, 2, true, null])
+  })
+
+  test('fails if the system orders no write any more, or makes only empty blocks', async (context) => {
+    const still = new Log()
+    const empty = new Log()
+    still.drops = () => true
+    empty.shows = () => undefined
+    for (const log of [still, empty]) {
+      const { recovery } = await recover(context, log, 3)
+      assert.deepEqual([recovery.reached, recovery.hasWritten], [2, false])
+    }
+  })
 })
 
 test('a load compares the blocks of a hundred nodes', async (context) => {

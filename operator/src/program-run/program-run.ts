@@ -108,11 +108,8 @@ async function carryOut(run: Run) {
   const { program, nodes, upgrades, watch, signal } = run
   await awaitFirstBlock(run)
   await refuseOutsiders(run)
-  const { figures, beganMs } = await measure(run)
+  const { figures, beganMs, ended, found } = await measure(run)
   const startedAtMs = Date.parse(figures.startedAt)
-  const { fromMs, toMs } = figures.window
-  const ended = await nodes.endLoad({ fromMs: startedAtMs + fromMs, untilMs: startedAtMs + toMs })
-  const found = figures.interrupted ? null : await recover(run, figures)
   const check = await runCheck(run, found)
   await upgrades.finish()
   const validatorHeights = watch.heights.columns(startedAtMs)
@@ -199,7 +196,10 @@ async function refuseCrash(run: Run): Promise<void> {
   ])
 }
 
-/** Runs the load. The returned `beganMs` is its start, or that of a search's first trial. */
+/**
+ * Runs the load, ends its faults and waits for the recovery. The returned `beganMs` is the load's
+ * start, or that of a search's first trial.
+ */
 async function measure(run: Run) {
   const { nodes, honest, upgrades } = run
   let begun: Promise<unknown> | undefined
@@ -211,13 +211,23 @@ async function measure(run: Run) {
     begun = nodes.beginLoad(elapsedMs)
     begun.catch(() => undefined) // It is awaited after the load.
   }
-  const inputs = { ...run.supplied, ...describeEndpoints(nodes.urls, honest) }
+  let ending: ReturnType<typeof endLoad> | undefined
+  const beforeReview = (figures: LoadFigures) => (ending ??= endLoad(run, figures, begun))
+  const inputs = { ...run.supplied, ...describeEndpoints(nodes.urls, honest), beforeReview }
   const figures = await run.measure(inputs, onElapsed).catch(async (error: unknown) => {
     if (begun === undefined && !run.signal.aborted) await refuseCrash(run)
     throw error
   })
+  const beganMs = (figures.search && firstTrialMs) ?? Date.parse(figures.startedAt)
+  return { figures, beganMs, ...(await beforeReview(figures)) }
+}
+
+async function endLoad(run: Run, figures: LoadFigures, begun: Promise<unknown> | undefined) {
   await begun
-  return { figures, beganMs: (figures.search && firstTrialMs) ?? Date.parse(figures.startedAt) }
+  const startMs = Date.parse(figures.startedAt)
+  const { fromMs, toMs } = figures.window
+  const ended = await run.nodes.endLoad({ fromMs: startMs + fromMs, untilMs: startMs + toMs })
+  return { ended, found: figures.interrupted ? null : await recover(run, figures) }
 }
 
 /** Describes the given validators as the endpoints of a load. */
@@ -240,6 +250,7 @@ async function recover(run: Run, figures: LoadFigures): Promise<Recovered | null
       height: figures.shards[0]?.heightLast ?? 0,
       finalized: figures.chain?.finalized?.heightLast ?? -1,
       isIdle: figures.chain?.isIdle === true,
+      takesWrites: !['signed', 'none'].includes(figures.chain?.profile ?? 'none'),
     },
     (lacking) =>
       !signal.aborted &&

@@ -1,5 +1,6 @@
 import type { Completion } from '../../counting/final-status.ts'
 import type { BlockGas, DueArrivals } from '../../engine/driver.ts'
+import type { Surplus } from '../../result/chain-shape.ts'
 import type { RunEvent } from '../../result/event-shape.ts'
 import type { LoadFigures } from '../../result/result.ts'
 import type { Share } from '../../workload/share.ts'
@@ -17,6 +18,8 @@ export interface Chain {
    * Whether a node keeps an accepted transaction until a block has it, and accepts a repeat as new.
    */
   readonly keepsAccepted?: boolean
+  /** Whether one node may refuse what another takes, as a follower does. */
+  readonly hasOwnRefusals?: boolean
   identify(endpoint: Endpoint): Promise<Identity>
   /** The height of the newest block. */
   head(endpoint: Endpoint): Promise<number>
@@ -50,6 +53,8 @@ export interface Chain {
     figures: LoadFigures,
     signal: AbortSignal,
   ): Promise<{ readonly findings: readonly string[]; readonly events: readonly RunEvent[] }>
+  /** The writes so far that blocks had too often. Absent on a chain that does not track them. */
+  readonly surplus?: Surplus
   /** Aborted, with the error to report, when a user's code can make no more calls. */
   readonly broken?: AbortSignal
   close?(): void

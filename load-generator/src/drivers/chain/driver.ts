@@ -272,6 +272,7 @@ export class ChainDriver implements Driver {
     const lostByCause = this.#endOpen(this.#hasSeenAll() ? sentByMs : -1)
     if (follower !== null) timeLine.endGap(nowMs)
     const { blocks, events, reorganisations, connectionsLost, unseen } = timeLine
+    const { surplus } = this.#options.network.chain
     const { findings = [], compared = 0 } = follower?.agreement ?? {}
     const chain = {
       blocks,
@@ -282,6 +283,7 @@ export class ChainDriver implements Driver {
       lostByCause,
       setting: this.#options.setting,
       repeated: this.#repeated,
+      ...(surplus && { surplus }),
       finalized: finalityTag && timeLine.summarizeFinality(follower?.height ?? 0, nowMs),
       openFork: follower?.describeDoubt() ?? null,
       limits: this.#options.network.endpoints.flatMap((each) => each.takeLimit() ?? []),

@@ -19,6 +19,9 @@ const LAG = { ms: 2_000, blocks: 5 }
  * application has it.
  */
 const SETTLE_MS = 2_000
+/** The time for which a node that refused gets no transactions: at first, and at most. */
+const AVOID_MS = { first: 1_000, max: 60_000 }
+const NOT_AVOIDED = { avoidedUntilMs: 0, avoidMs: AVOID_MS.first }
 /** The maximum number of distinct error texts that a result counts separately. */
 const CODES_MAX = 32
 
@@ -36,6 +39,10 @@ interface Link {
   /** The last time at which the endpoint was seen not to be ready. */
   unreadyMs: number
   wasStarting: boolean
+  /** Until when other endpoints take its senders, because it refused their transactions. */
+  avoidedUntilMs: number
+  /** The length of that time after its next refusal. */
+  avoidMs: number
 }
 
 /** Sends the queued transactions of a load to a chain's endpoints, and counts their answers. */
@@ -70,19 +77,24 @@ export class Submitter {
         pausedUntilMs: 0,
         unreadyMs: -Infinity,
         wasStarting: false,
+        ...NOT_AVOIDED,
       }
     })
   }
 
   /**
-   * Moves the senders of an endpoint that is not ready to another, and back. With none to move to,
-   * they send everything again when it is ready, since it may have lost its pool.
+   * Moves the senders of an endpoint that is not ready, or that refuses them, to another, and back.
+   * With none to move to, they send everything again when it is ready, since it may have lost its
+   * pool.
    * @param isStarting whether an endpoint that is not ready may have been restarted.
    */
   reroute(isReady: (endpoint: number) => boolean, isStarting: (endpoint: number) => boolean): void {
-    const ready = [...this.#links.keys()].filter(isReady)
+    const ready = this.#listWilling(isReady)
     for (const [home, link] of this.#links.entries()) {
-      const route = [home, link.route].find(isReady) ?? ready[home % ready.length] ?? link.route
+      const route =
+        [home, link.route].find((each) => ready.includes(each)) ??
+        ready[home % ready.length] ??
+        link.route
       const isBack = this.#links[route]?.wasStarting === true && !isStarting(route)
       if (route !== link.route || isBack) this.#outbox.resendAll(home)
       link.route = route
@@ -122,6 +134,25 @@ export class Submitter {
     this.#isClosed = true
   }
 
+  /** Lists the ready endpoints that are not avoided. If all are, each gets a new chance. */
+  #listWilling(isReady: (endpoint: number) => boolean): readonly number[] {
+    const nowMs = this.#context.clock.nowMs()
+    const ready = [...this.#links.entries()].filter(([index]) => isReady(index))
+    const willing = ready.filter(([, link]) => link.avoidedUntilMs <= nowMs)
+    if (willing.length > 0) return willing.map(([index]) => index)
+    for (const link of this.#links) Object.assign(link, NOT_AVOIDED)
+    return ready.map(([index]) => index)
+  }
+
+  /** Avoids an endpoint that refused a whole request, for twice as long each time. */
+  #noteRefusals(link: Link, answers: readonly Answer[]): void {
+    const nowMs = this.#context.clock.nowMs()
+    if (!this.#network.chain.hasOwnRefusals || link.avoidedUntilMs > nowMs) return
+    const isRefused = answers.every(({ kind }) => kind === 'other')
+    link.avoidedUntilMs = isRefused ? nowMs + link.avoidMs : 0
+    link.avoidMs = isRefused ? Math.min(AVOID_MS.max, 2 * link.avoidMs) : AVOID_MS.first
+  }
+
   async #submit(link: Link, request: Request): Promise<void> {
     const { tally, clock } = this.#context
     const transactions = request.flights.map(({ signed }) => signed)
@@ -138,6 +169,7 @@ export class Submitter {
         : reply.map((each) => this.#reclassifyRefusal(each, link, leftMs))
     if (reply instanceof RpcError)
       tally.onRefusal(this.toCounterKey(`request failed: ${reply.message}`))
+    this.#noteRefusals(link, answers)
     const isHeldUp = answers.every(({ kind }) => ['full', 'fee', 'other', 'early'].includes(kind))
     link.requestsMax = isHeldUp ? 1 : link.requestsMax + 1
     if (answers.every(({ kind }) => kind === 'full')) link.pausedUntilMs = clock.nowMs() + PAUSE_MS

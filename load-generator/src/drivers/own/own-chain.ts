@@ -4,7 +4,9 @@
  *
  * A driver's blocks need not be chained by hashes, so the last block says nothing of earlier ones.
  * A header's parent is therefore read again from the node, which shows a rollback at once. After
- * the load every block is read again from every node, which shows a write that has vanished.
+ * the load every block is read again from every node, which shows a write that has vanished, and
+ * `fork-search.ts` compares the blocks before and after it. `submissions.ts` finds writes that
+ * blocks have too often.
  *
  * `driver-thread.ts` runs the user's code, and `rehearsal.ts` and `witness.ts` try it before the
  * load.
@@ -14,6 +16,7 @@ import { hash, randomBytes } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { basename, parse } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
+import type { Surplus } from '../../result/chain-shape.ts'
 import type { RunEvent } from '../../result/event-shape.ts'
 import { formatCount, formatPercent } from '../../result/number-text.ts'
 import type { LoadFigures } from '../../result/result.ts'
@@ -31,17 +34,19 @@ import {
 import { catchRpcError, type Endpoint, RpcError } from '../chain/endpoint.ts'
 import { DriverThread } from './driver-thread.ts'
 import type { DriverReply } from './driver-worker.ts'
+import { searchFork } from './fork-search.ts'
 import { rehearseDriver } from './rehearsal.ts'
+import { Submissions } from './submissions.ts'
 import { questionWitness } from './witness.ts'
 
 const ANSWER_MS = 10_000
 const MADE_AT_ONCE = 64
 /** The number of the latest ids and of the latest blocks that are remembered. */
 const REMEMBERED = 200_000
-/** The time for reading blocks again after a load, in times for one answer. */
-const REVIEW_ANSWERS = 6
-/** The time before that, in which a node that restarts or is behind may catch up. */
+/** The time in which a node may catch up after a load, in times for one answer. */
 const CATCH_UP_ANSWERS = 3
+/** The most blocks from before the load that are compared. */
+const EARLIER_MAX = 1_000
 const CATCH_UP_POLL_MS = 250
 /** The share of a core from which the driver's thread limits a run. */
 const BUSY_SHARE_MAX = 0.9
@@ -51,6 +56,7 @@ const ERROR_CODES = { threw: 'silent', late: 'silent', form: 'malformed' } as co
 export class OwnChain implements Chain {
   readonly callsMax = 16
   readonly pollGapMs = 5
+  readonly hasOwnRefusals = true
   readonly broken: AbortSignal
   readonly #thread: DriverThread
   readonly #file: string
@@ -61,6 +67,7 @@ export class OwnChain implements Chain {
   /** By height, the first block that any node showed. */
   readonly #seen = new Map<number, { readonly hash: string; readonly endpoint: Endpoint }>()
   #hasPool = false
+  #submissions = new Submissions(this.#run, false)
   #lowestHead = Infinity
   #source: Source | undefined
 
@@ -74,6 +81,7 @@ export class OwnChain implements Chain {
     const reply = await chain.#thread.call('open', chain.#run)
     if ('failure' in reply) throw chain.#thread.fail(reply.text)
     chain.#hasPool = reply.value.hasPool
+    chain.#submissions = new Submissions(chain.#run, reply.value.hasPool)
     return chain
   }
 
@@ -83,6 +91,10 @@ export class OwnChain implements Chain {
     this.#file = file
     this.#identity = identity
     this.#answerMs = ms
+  }
+
+  get surplus(): Surplus {
+    return this.#submissions.surplus
   }
 
   close(): void {
@@ -119,6 +131,8 @@ export class OwnChain implements Chain {
       const parent = blocks.get(height - 1)?.hash ?? ''
       const header = { height, hash: own, parent, transactions: ids.length, gas: null }
       this.#ids.set(header, ids)
+      if (!this.#seen.has(height))
+        this.#submissions.onBlock(height, ids, (id) => endpoint.printable(id))
       this.#seen.getOrInsert(height, { hash: own, endpoint })
       this.#seen.delete(height - REMEMBERED)
       return header
@@ -133,7 +147,8 @@ export class OwnChain implements Chain {
   }
 
   submit(endpoint: Endpoint, transactions: readonly Encoded[]): Promise<readonly Answer[]> {
-    const answers = transactions.map(async ({ wire }): Promise<Answer> => {
+    const answers = transactions.map(async ({ id, wire }): Promise<Answer> => {
+      this.#submissions.onSubmit(id)
       const reply = await this.#thread.call('submit', endpoint.revealUrl(), wire)
       if ('value' in reply) return { kind: 'accepted', isPromise: !this.#hasPool }
       const words = endpoint.printable(reply.text)
@@ -152,7 +167,7 @@ export class OwnChain implements Chain {
     const source = this.openSource(share)
     const endpoint = must(endpoints[0], 'a chain has endpoints')
     const answerMs = this.#answerMs
-    const rehearsal = { chain: this, endpoint, source, signal, fail, answerMs }
+    const rehearsal = { chain: this, endpoint, endpoints, source, signal, fail, answerMs }
     const witness = new DriverThread(this.#file, answerMs)
     try {
       // It starts before the first write, since a driver's start may prepare the system.
@@ -168,12 +183,19 @@ export class OwnChain implements Chain {
 
   async review(endpoints: readonly Endpoint[], figures: LoadFigures, signal: AbortSignal) {
     const busyShare = this.#measureBusyShare(figures)
-    const untilMs = performance.now() + (CATCH_UP_ANSWERS + REVIEW_ANSWERS) * this.#answerMs
-    const goesOn = () => performance.now() < untilMs && !signal.aborted
+    const goesOn = () => !signal.aborted
     const heads = await this.#awaitEqualHeads(endpoints, signal)
     const reads = await Promise.all(
       endpoints.map((each, at) => this.#readAgain(each, heads[at] ?? -1, goesOn)),
     )
+    const fork = await searchFork({
+      endpoints,
+      heads,
+      goesOn,
+      lowest: Math.max(1, this.#firstHeight - EARLIER_MAX),
+      isWanted: (height) => !this.#seen.has(height),
+      read: (endpoint, height) => this.#readBlock(endpoint, height),
+    })
     const gaps = reads.flatMap(({ gap }) => gap ?? [])
     const read = reads.reduce((sum, each) => sum + each.count, 0)
     const all = endpoints.length * this.#seen.size
@@ -181,7 +203,11 @@ export class OwnChain implements Chain {
     const partly = `Only ${formatCount(read)} of the nodes’ ${formatCount(all)} blocks could be read again after the load`
     const busy = `The driver used ${formatPercent(busyShare)} of a core, and so limited the load. Lower the rate`
     return {
-      findings: [...reads.flatMap(({ finding }) => finding ?? []), ...this.#findLostEnd(reads)],
+      findings: [
+        ...reads.flatMap(({ finding }) => finding ?? []),
+        ...this.#findLostEnd(reads),
+        ...(fork === null ? [] : [fork]),
+      ],
       events: [
         ...(read < all ? [note(partly)] : []),
         ...gaps.map((text) => ({ ...note(text), deviation: true as const })),
@@ -228,7 +254,8 @@ export class OwnChain implements Chain {
       `After the load, ${endpoint.name} did not give block ${height} again, so it may have lost it: ${why}`
     if (head >= 0 && this.#seen.has(head + 1))
       result.gap = lacks(head + 1, `its head stayed at ${head}`)
-    while (heights.length > 0 && goesOn()) {
+    // A node that has stopped answering would take the full time for each further block.
+    for (let isLacking = false; heights.length > 0 && !isLacking && goesOn();) {
       const reads = heights.splice(-this.callsMax).map(async (height) => {
         return [
           height,
@@ -239,6 +266,7 @@ export class OwnChain implements Chain {
       })
       for (const [height, block] of (await Promise.all(reads)).toReversed()) {
         const before = this.#seen.get(height)
+        isLacking ||= block instanceof RpcError
         if (block instanceof RpcError) result.gap = lacks(height, block.message)
         if (block instanceof RpcError || before === undefined) continue
         result.count += 1

@@ -3,6 +3,7 @@
  * transactions and submits one after the other. Each has to appear in one block, and the second
  * must not appear before it was submitted. An error names the function that is wrong.
  */
+import { must } from '@shardnet/protocol/primitives'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Chain, Signed, Source } from '../chain/chain.ts'
 import { catchRpcError, type Endpoint, RpcError } from '../chain/endpoint.ts'
@@ -15,7 +16,9 @@ const BLOCK_ANSWERS = 3
 /** A driver's chain and transactions, and the means to end it. */
 export interface Rehearsal {
   readonly chain: Chain
+  /** The node that is read. Any of `endpoints` may take a write. */
   readonly endpoint: Endpoint
+  readonly endpoints: readonly Endpoint[]
   readonly source: Source
   readonly signal: AbortSignal
   readonly answerMs: number
@@ -49,7 +52,7 @@ export async function rehearseDriver(rehearsal: Rehearsal): Promise<Written> {
   let copiesOfFirst = 0
   const commit = async (transaction: Signed) => {
     const start = { height, atMs: performance.now() }
-    const copies = await submit(rehearsal, endpoint, transaction)
+    const copies = await submit(rehearsal, transaction)
     const untilMs = performance.now() + BLOCK_ANSWERS * rehearsal.answerMs
     for (let head = height; performance.now() < untilMs;) {
       if (height >= head) {
@@ -79,11 +82,12 @@ export async function rehearseDriver(rehearsal: Rehearsal): Promise<Written> {
   return { id: second.id, height: last.height, waitedMs: last.waitedMs }
 }
 
-/** Submits a transaction until the node takes it, and returns the number of attempts. */
-async function submit(rehearsal: Rehearsal, endpoint: Endpoint, transaction: Signed) {
+/** Submits a transaction until a node takes it, and returns the number of attempts. */
+async function submit(rehearsal: Rehearsal, transaction: Signed) {
+  const { endpoints } = rehearsal
   let attempts = 0
   await retry(rehearsal, async () => {
-    attempts += 1
+    const endpoint = must(endpoints[attempts++ % endpoints.length], 'a chain has endpoints')
     const [answer] = await rehearsal.chain.submit(endpoint, [transaction])
     if (answer !== undefined && answer.kind !== 'accepted')
       throw new RpcError('refused', answer.words ?? answer.text)

@@ -1,3 +1,4 @@
+import type { LoadFigures } from '../../result/result.ts'
 import { z } from 'zod'
 import { findChainKind } from '../../common/chain-kinds.ts'
 import type { LoadProblem } from '../../common/network.ts'
@@ -121,6 +122,8 @@ export interface ChainInputs {
    * fork and no mistake, and their money is worth nothing.
    */
   readonly isOneNetwork?: boolean
+  /** Ends the faults and awaits the nodes' recovery, before a driver's blocks are read again. */
+  readonly beforeReview?: (figures: LoadFigures) => Promise<unknown>
   /** HTTP headers for all endpoints, each as `Name: value`. */
   readonly headers?: readonly string[]
   /** The funder's private key, in hexadecimal. */
