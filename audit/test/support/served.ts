@@ -21,6 +21,9 @@ import { startOf } from './epochs.ts'
 import type { FixtureNetwork } from './fixture-network.ts'
 import type { FixtureShard } from './fixture-shard.ts'
 
+/** The answer of a validator of 0.5.0 to a request for TLS. */
+const NO_TLS = 'HTTP/1.1 404 Not Found\r\nConnection: close\r\nContent-Length: 0\r\n\r\n'
+
 /** What an honest validator would answer. */
 export interface Answer {
   readonly shard: number
@@ -90,6 +93,7 @@ export async function runServed(networks: readonly FixtureNetwork[], options: Se
       const { socket } = request
       response.on('finish', () => onSent?.(socket.bytesWritten))
     })
+    server.on('upgrade', (_request, socket) => socket.on('error', () => undefined).end(NO_TLS))
     servers.push(server)
     await once(server.listen(0, '127.0.0.1'), 'listening')
     const address = `127.0.0.1:${(server.address() as AddressInfo).port}`

@@ -1,5 +1,8 @@
+import { once } from 'node:events'
 import { type IncomingMessage, request } from 'node:http'
+import { systemCodeOf } from '../config/files.ts'
 import { type Chunk, createTake, cutFile, decodeChunks } from './data-chunks.ts'
+import { connectWithTls } from './data-tls.ts'
 
 /**
  * The HTTP path at which a validator serves its log and snapshots (protocol/spec/log-format.md).
@@ -79,31 +82,26 @@ export async function requestValidatorFiles(asked: DataRequest): Promise<DataOff
   }
 }
 
-function sendDataRequest({
-  address,
-  token,
-  method,
-  known,
-  answerMs,
-}: DataRequest): Promise<IncomingMessage> {
-  return new Promise((resolve, reject) => {
+async function sendDataRequest(asked: DataRequest): Promise<IncomingMessage> {
+  const { address, token, method, known, answerMs } = asked
+  const url = `http://${address}${DATA_PATH}`
+  const late = new AbortController()
+  const { signal } = late
+  using _ = setTimeout(() => late.abort(), answerMs)
+  try {
+    const secure = await connectWithTls(url, token, signal)
+    const way = secure === null ? { agent: false } : { createConnection: () => secure }
     const headers = { authorization: `Bearer ${token}` }
-    const options = { method, headers, agent: false, maxHeaderSize: HEADER_BYTES_MAX }
-    const asking = request(`http://${address}${DATA_PATH}`, options)
-    const fail = (words: string) => {
-      clearTimeout(timer)
-      asking.destroy()
-      reject(new Error(words))
-    }
-    const timer = setTimeout(() => fail(`no answer within ${answerMs / 1_000} s`), answerMs)
-    asking.on('error', ({ code }: NodeJS.ErrnoException) => fail(`no answer: ${code}`))
-    asking.on('response', (response) => {
-      clearTimeout(timer)
-      // The reader of the body notices there when it breaks off.
-      resolve(response.on('error', () => undefined))
-    })
-    asking.end(known)
-  })
+    const options = { ...way, method, headers, signal, maxHeaderSize: HEADER_BYTES_MAX }
+    // The reader of the body notices there when it breaks off.
+    const asking = request(url, options).on('error', () => undefined)
+    const [response] = (await once(asking.end(known), 'response', { signal })) as [IncomingMessage]
+    return response.on('error', () => undefined)
+  } catch (cause) {
+    if (signal.aborted) throw new Error(`no answer within ${answerMs / 1_000} s`, { cause })
+    const code = systemCodeOf(cause)
+    throw code === '' ? cause : new Error(`no answer: ${code}`, { cause })
+  }
 }
 
 interface ListedFile {

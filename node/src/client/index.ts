@@ -5,7 +5,8 @@
  *
  * `admin-client.ts` injects the faults that `link-rule.ts` defines. `stream-client.ts` submits
  * transactions in bulk and receives commit events, in the frames of `stream-protocol.ts`.
- * `data-copy.ts` downloads a running validator's log and snapshots for the audit.
+ * `data-copy.ts` downloads a running validator's log and snapshots for the audit, over the TLS
+ * of `data-tls.ts`.
  * `ceremony-report.ts` and `key-claim.ts` fetch the keys that a validator without a dealer has
  * made. `native-trust.ts` verifies certificates with native code, and `waits.ts` reports a
  * program's long waits.

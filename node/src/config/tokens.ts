@@ -64,6 +64,7 @@ export function hasToken(authorization: string | undefined, tokenHash: string): 
   return token !== undefined && hashToken(token) === tokenHash
 }
 
-function hashToken(token: string): string {
+/** Computes the SHA-256 of a token, as hexadecimal text. */
+export function hashToken(token: string): string {
   return createHash('sha256').update(token).digest('hex')
 }

@@ -24,17 +24,18 @@ interface OpenedFile {
  * for one client at a time: a new request ends the one before.
  */
 export class DataExport {
+  /** The hash of the data token, in hexadecimal. */
+  readonly tokenHash: string
   readonly #dataDirectory: string
-  readonly #tokenHash: string
   #current: ServerResponse | null = null
 
   constructor(dataDirectory: string, tokenHash: string) {
     this.#dataDirectory = dataDirectory
-    this.#tokenHash = tokenHash
+    this.tokenHash = tokenHash
   }
 
   isAllowed({ headers }: IncomingMessage): boolean {
-    return hasToken(headers.authorization, this.#tokenHash)
+    return hasToken(headers.authorization, this.tokenHash)
   }
 
   /**

@@ -15,7 +15,7 @@
  * checks its parameters against the table in `client/src/rpc` and submits transactions. The methods
  * that read the chain are in `lookups.ts` and the files named `*-lookups.ts`. `committee-calls.ts`
  * answers or forwards calls that ask for a signed answer. `data-export.ts` serves the log to the
- * audit, which needs a token.
+ * audit, which needs a token and first asks for TLS (`tls-upgrade.ts`).
  *
  * `web-sockets.ts` gives each WebSocket a `client-guard.ts`, and a `subscribe-session.ts` or a
  * `stream-session.ts`. Their commit events come from one bounded ring (`commit-ring.ts`) at each
@@ -39,9 +39,10 @@ import { answerRpc, rpcErrorCode, type RpcDispatch, type RpcResult } from './jso
 import { createRpcDispatch } from './methods.ts'
 import { resolveRpcLimits, type RpcLimits } from './rpc-limits.ts'
 import { createRpcMeter, type RpcMeter } from './rpc-meter.ts'
+import { acceptTlsUpgrade, isTlsUpgrade } from './tls-upgrade.ts'
 import type { ClientConnection } from '../../runtime/batches/submission.ts'
 import type { ValidatorApi } from './validator-api.ts'
-import { WebSockets } from './web-sockets.ts'
+import { refuseUpgrade, WebSockets } from './web-sockets.ts'
 
 /** The API, address and limits of an {@link RpcServer}. */
 export interface RpcServerOptions {
@@ -211,7 +212,12 @@ export class RpcServer {
     // Limits the effect of a socket error to this connection.
     socket.on('error', () => socket.destroy())
     const client = this.#connections.onUpgrade(request.socket, head)
-    this.#serveInTurn(client, socket, () => this.#webSockets.open(request, socket, client))
+    this.#serveInTurn(client, socket, () => {
+      const { data } = this.#options
+      if (!isTlsUpgrade(request)) return this.#webSockets.open(request, socket, client)
+      if (data === undefined) return refuseUpgrade(socket, '401 Unauthorized')
+      this.#http.emit('connection', acceptTlsUpgrade(socket, client, data.tokenHash))
+    })
   }
 
   /** Serves a client in its turn. An error is reported here, and closes only this connection. */

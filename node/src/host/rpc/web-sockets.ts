@@ -115,7 +115,8 @@ function createEndpoint(messageBytesMax: number, countMax: number): Endpoint {
   return { server, places: new FairSlots(countMax, (guard) => guard.disconnect('tooMany')) }
 }
 
-function refuseUpgrade(socket: Duplex, status: string): void {
+/** Answers a request for an upgrade with an error status, and closes its connection. */
+export function refuseUpgrade(socket: Duplex, status: string): void {
   const text = `HTTP/1.1 ${status}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n`
   // Nobody reads from it any more, so it would never see the client's end.
   socket.end(text, () => socket.destroy())
