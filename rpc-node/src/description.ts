@@ -72,6 +72,11 @@ export const TestnetDescription = z.object({
  */
 export type TestnetDescription = z.infer<typeof TestnetDescription>
 
+/** Schema of the mark in an RPC node's data folder (`data-mark.ts`). */
+export const DataMark = z.object({ id: z.string().min(1).max(64), count: whole.max(2 ** 31 - 1) })
+/** The id of an RPC node's data, and a count that only rises while that data is kept. */
+export type DataMark = z.infer<typeof DataMark>
+
 /** Schema of the answer to `GET /api/report`, which is also the heartbeat to a supervisor. */
 export const RpcNodeReport = z.object({
   /** The generation that the RPC node serves; null until a validator has given it that genesis. */
@@ -92,6 +97,8 @@ export const RpcNodeReport = z.object({
   unreachable: z
     .array(z.object({ shard: whole, validator: whole, address: z.string() }))
     .optional(),
+  /** The mark of the data folder. Absent in 0.5.0, and until it could be written. */
+  data: DataMark.optional(),
   /** The Ethereum chains, with the fields of `ChainRow`. */
   chains: z.array(
     z.object({

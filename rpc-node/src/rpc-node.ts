@@ -5,8 +5,9 @@ import type { Seat } from '@shardnet/protocol/wire'
 import { Archive } from './archive.ts'
 import { Calls } from './calls.ts'
 import { Core } from './core.ts'
+import { advanceDataMark, MARK_EVERY_MS } from './data-mark.ts'
 import { DescriptionFile } from './description-file.ts'
-import type { RpcNodeReport } from './description.ts'
+import type { DataMark, RpcNodeReport } from './description.ts'
 import { type ChainThread, startChainThreads } from './evm/chain-thread.ts'
 import { Pauses } from './follow/pauses.ts'
 import { processClock } from './host/clock.ts'
@@ -43,7 +44,8 @@ export class RpcNode {
   readonly #core: Core<ChainThread>
   readonly #server: Server
   readonly #tick: () => void
-  #timer: NodeJS.Timeout | undefined
+  readonly #timers: NodeJS.Timeout[] = []
+  #mark: DataMark | undefined
   /** The number of the serving generation, once the Ethereum chains have been given its genesis. */
   #serving: number | null = null
   #survey: { readonly networkId: string; readonly links: LinkSurvey } | null = null
@@ -98,10 +100,23 @@ export class RpcNode {
     const disk = createLevelDisk(dataFolder, { compression: false, cacheSize: 2 ** 20 })
     const machine = { clock: processClock, disk }
     const node = new RpcNode(options, machine, await Segments.open({ ...machine, log }))
+    await node.#advanceMark(options)
     await node.#server.listen(options.host, options.port)
     node.#tick()
-    node.#timer = setInterval(node.#tick, TICK_MS)
+    node.#timers.push(
+      setInterval(node.#tick, TICK_MS),
+      setInterval(() => void node.#advanceMark(options), MARK_EVERY_MS),
+    )
     return node
+  }
+
+  /** A failure is only logged, so that the RPC node serves on a full disk too. */
+  async #advanceMark({ dataFolder, log }: RpcNodeOptions): Promise<void> {
+    try {
+      this.#mark = await advanceDataMark(dataFolder)
+    } catch (error) {
+      log(`The mark of the data folder cannot be written: ${String(error)}`)
+    }
   }
 
   /** The port on which the RPC node listens. */
@@ -117,6 +132,7 @@ export class RpcNode {
       generation,
       isFollowing: networks.serving?.isFollowed !== false,
       unreachable: this.#listUnreachable(),
+      ...(this.#mark && { data: this.#mark }),
       chains: chains.rows().map(({ index, failure, gap }) => ({ index, failure, gap })),
     }
   }
@@ -137,7 +153,7 @@ export class RpcNode {
 
   /** Closes all connections, and flushes the index to disk. */
   async stop(): Promise<void> {
-    clearInterval(this.#timer)
+    for (const timer of this.#timers) clearInterval(timer)
     this.#server.stop()
     await this.#core.stop()
   }

@@ -2149,6 +2149,23 @@ spec:
                   type: string
                   description: UID of the volume claim that has the RPC node’s history.
                   maxLength: 64
+                rpcData:
+                  type: object
+                  description: The last mark that the RPC node reported of its data.
+                  required:
+                    - id
+                    - count
+                  properties:
+                    id:
+                      type: string
+                      description: Random id, which an empty disk gets anew.
+                      maxLength: 64
+                    count:
+                      type: integer
+                      description: Rises at each start and each minute.
+                      minimum: 0
+                      maximum: 2147483647
+                      format: int32
                 chains:
                   type: array
                   description: The Ethereum chains; absent without spec.genesis.evm.

@@ -100,7 +100,7 @@ export {
 } from './supervision.ts'
 export { estimateEvmMemoryBytes } from './evm-budget.ts'
 export { buildTransactionFormRules, loadNodeSetup, type NodeSetup } from './node-setup.ts'
-export { syncFolder, systemCodeOf, writeFileDurably } from './files.ts'
+export { nullIfMissing, syncFolder, systemCodeOf, writeFileDurably } from './files.ts'
 export { assertFolderFormat, markFolderFormat, VALIDATOR_FOLDER_FORMAT } from './folder-format.ts'
 export { DISK_FAULTS, FAULT_ACTIONS, type FaultName } from './fault-names.ts'
 export {

@@ -124,6 +124,13 @@ export const TestnetStatus = z.strictObject({
     .max(64)
     .optional()
     .describe('UID of the volume claim that has the RPC node’s history.'),
+  rpcData: z
+    .strictObject({
+      id: z.string().max(64).describe('Random id, which an empty disk gets anew.'),
+      count: wholeNumberSchema(0, 2_147_483_647).describe('Rises at each start and each minute.'),
+    })
+    .optional()
+    .describe('The last mark that the RPC node reported of its data.'),
   chains: z
     .array(Chain)
     .max(EVM_CHAINS_MAX)

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { isDeepStrictEqual } from 'node:util'
 import { test } from 'node:test'
 import { until } from '@shardnet/node/until'
 import { TestnetDescription } from '@shardnet/rpc-node/description'
@@ -238,6 +239,39 @@ test('a new claim of the RPC node raises a warning, and the first one does not',
   await provide('next')
   const warning = await until('the warning', () => listWarnings()[0])
   assert.match(warning.note, /UID next/)
+})
+
+test('an emptied disk and an older copy raise a warning under the same claim, and a restart does not', async (context) => {
+  const reports = context.mock.method(EventRecorder.prototype, 'report')
+  const rpcNode = await playRpcNode(context, null)
+  const { hub } = await startHub(context, { ...OWN_CLUSTER, addressOf: rpcNode.addressOf })
+  const readData = () => TestnetStatus.parse(hub.get(TESTNET)?.['status'] ?? {}).rpcData
+  const show = (id: string, count: number) => {
+    const data = { id, count }
+    rpcNode.report = { serving: 1, generation: 1, isFollowing: true, chains: [], data }
+    return until('the mark in the status', () => isDeepStrictEqual(readData(), data))
+  }
+  const listWarnings = () =>
+    reports.mock.calls.flatMap(({ arguments: [, { type, reason, note }] }) =>
+      type === 'Warning' && reason === 'HistoryLost' ? [note] : [],
+    )
+  const running = {
+    activated: true,
+    readyValidators: 4,
+    updatedValidators: 4,
+    conditions: COMMITTING,
+  }
+  for (const shard of [0, 1]) setStatus(hub, `${OWN}/shards/demo-g1-shard-${shard}`, running)
+  await show('first', 5)
+  rpcNode.report = null
+  await until('its absence', () => /does not answer/.test(JSON.stringify(hub.get(TESTNET))))
+  assert.deepEqual(readData(), { id: 'first', count: 5 })
+  await show('first', 6)
+  assert.deepEqual(listWarnings(), [])
+  await show('first', 2)
+  assert.match(await until('a warning', () => listWarnings()[0]), /older copy/)
+  await show('second', 3)
+  await until('another warning', () => /emptied or replaced/.test(listWarnings().join()))
 })
 
 test('Ready waits for the first answers of the RPC node, and the status names its failures and gaps', async (context) => {

@@ -43,20 +43,21 @@ export async function replaceLostRpcNodeVolume(
 }
 
 /**
- * Builds the `rpcVolume` field of a Testnet's status. It names the last claim until there is a new
- * one, and none once the ledger is being removed.
+ * Builds the fields `rpcVolume` and `rpcData` of a Testnet's status. Each keeps its last value
+ * until there is a new one, and has none once the ledger is being removed.
  */
 export function buildStatusRpcVolume(
-  { object, before }: TestnetSnapshot,
+  { object, before, rpcReport }: TestnetSnapshot,
   plan: Plan,
   { rpcSets, rpcClaims }: HubInformers,
-): Pick<TestnetStatus, 'rpcVolume'> {
+): Pick<TestnetStatus, 'rpcVolume' | 'rpcData'> {
   if (plan.ending !== null) return {}
   const { namespace = '', name } = object.metadata
   const set = rpcSets.get(`${namespace}/${rpcNodeName(name)}`)
   const claim = set && rpcClaims.get(`${namespace}/${formatClaimName(set)}`)
   const rpcVolume = claim?.metadata.uid ?? before.rpcVolume
-  return rpcVolume === undefined ? {} : { rpcVolume }
+  const rpcData = rpcReport?.data ?? before.rpcData
+  return { ...(rpcVolume !== undefined && { rpcVolume }), ...(rpcData && { rpcData }) }
 }
 
 function formatClaimName(set: KubernetesObject): string {

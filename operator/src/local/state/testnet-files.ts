@@ -14,7 +14,7 @@ const LEVEL_DB = {
 
 /** Patterns of the files that shardnet writes in the RPC node's data folder. */
 export const RPC_NODE_FILES: OwnFiles = {
-  files: withTemporaryNames(/format/),
+  files: withTemporaryNames(/format|mark/),
   folders: [
     [/^(?:index|evm)$/, { folders: [[/^\d+(?:-set-aside-[\w.-]+)?$/, LEVEL_DB]] }],
     [/^networks$/, { files: withTemporaryNames(/[0-9a-f]{64}\.json/) }],

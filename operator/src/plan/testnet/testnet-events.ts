@@ -95,16 +95,26 @@ function cutEvents({ before, after }: StatusChange): readonly PlannedEvent[] {
   return isTold === true ? [] : [{ type, reason, action: 'Reshard', note }]
 }
 
-/** The warning that the RPC node has another volume than before. */
-function historyEvents({ before, after }: StatusChange): readonly PlannedEvent[] {
-  const { rpcVolume: from } = before
-  const { rpcVolume: to } = after
-  if (from === undefined || to === undefined || from === to) return []
+/** The warning that the RPC node no longer has the data that it had. */
+function historyEvents(change: StatusChange): readonly PlannedEvent[] {
+  const cause = explainLostHistory(change)
+  if (cause === null) return []
   const note =
-    `The RPC node's volume claim was replaced by a new one (UID ${to}). Unless that is a copy, ` +
-    'the transactions, Ethereum blocks and receipts that the validators have pruned are lost. ' +
-    'Balances and contracts are not affected.'
+    `${cause} the transactions, Ethereum blocks and receipts that it lacks and the validators ` +
+    'have pruned are lost. Balances and contracts are not affected.'
   return [{ type: 'Warning', reason: 'HistoryLost', action: 'ReplaceVolume', note }]
+}
+
+function explainLostHistory({ before, after }: StatusChange): string | null {
+  const { rpcData: had, rpcVolume: from } = before
+  const { rpcData: has, rpcVolume: to } = after
+  if (had !== undefined && has !== undefined) {
+    if (has.id !== had.id) return `The RPC node's disk was emptied or replaced (data ${has.id}):`
+    return has.count < had.count ? `The RPC node's data is an older copy:` : null
+  }
+  // Only the claim tells of an RPC node of 0.5.0, or of one that the hub cannot ask.
+  if (from === undefined || to === undefined || from === to) return null
+  return `The RPC node's volume claim was replaced by a new one (UID ${to}). Unless that is a copy,`
 }
 
 const WARNING_MS = 600_000
