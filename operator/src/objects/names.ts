@@ -56,6 +56,11 @@ export function genesisName(
   return `${networkName(network)}-genesis-${part}`
 }
 
+/** The name of the Secret with the second copy of a genesis without a dealer. */
+export function genesisCopyName(network: Pick<NetworkPlan, 'testnet' | 'generation'>): string {
+  return `${networkName(network)}-genesis`
+}
+
 /** The name of the ConfigMap with one address book of validators in other clusters. */
 export function addressBookName(
   network: Pick<NetworkPlan, 'testnet' | 'generation'>,

@@ -8,6 +8,7 @@ import { createKeyRecord, createValidatorKeys, type Genesis } from '@shardnet/no
 import { must } from '@shardnet/protocol/primitives'
 import { until } from '@shardnet/node/until'
 import { admitNewValidatorKey } from '../../src/hub/clusters/validator-marks.ts'
+import { NETWORK_ID_ANNOTATION } from '../../src/objects/genesis-config-map.ts'
 import { FakeApiServer } from '../client/fake-api-server.ts'
 import { createSession } from '../client/session-fixture.ts'
 import { shownKeyRecord } from '../plan/shown-key-record.ts'
@@ -15,6 +16,7 @@ import { GENESIS, MAPS, OWN, startHub, TESTNET } from './hub-fixture.ts'
 
 const CORE = '/api/v1/namespaces/default'
 const SHARD = `${OWN}/shards/demo-g1-shard-0`
+const COPY = `${CORE}/secrets/demo-g1-genesis`
 const spec = { placement: {}, genesis: { accountsPerShard: 10, keys: 'Distributed' } }
 
 function draftIn(hub: FakeApiServer): Genesis | null {
@@ -87,6 +89,42 @@ test('a network whose genesis is lost holds no second ceremony', async (context)
   await says(/Starting 1\/8/)
   hub.remove(GENESIS)
   await says(/demo-g1-genesis-0 was deleted/)
+  assert.equal(hub.get(GENESIS), undefined)
+})
+
+/** The objects of a hub whose ceremony has ended, without the ConfigMap of its genesis. */
+async function loseFinalGenesis(context: TestContext) {
+  const { hub } = await startCeremony(context)
+  const record = must(hub.get(GENESIS), 'a record')
+  const annotations = { ...record.metadata.annotations, [NETWORK_ID_ANNOTATION]: 'ab'.repeat(32) }
+  const binaryData = { genesis: (record['binaryData'] as { draft: string }).draft }
+  hub.put(GENESIS, { ...record, metadata: { ...record.metadata, annotations }, binaryData })
+  const copy = await until('the copy', () => hub.get(COPY))
+  assert.equal(copy.metadata.ownerReferences?.[0]?.uid, hub.get(SHARD)?.metadata.uid)
+  const objects = new Map(hub.objects)
+  objects.delete(GENESIS)
+  const restart = () =>
+    startHub(context, {
+      only: 'hub',
+      prepare: (next) => objects.forEach((object, path) => next.hub.put(path, object)),
+    })
+  return { objects, copy, binaryData, restart }
+}
+
+test('a new operator restores the deleted genesis of a ceremony from its copy', async (context) => {
+  const { binaryData, restart } = await loseFinalGenesis(context)
+  const { hub } = await restart()
+  const restored = await until('the ConfigMap', () => hub.get(GENESIS))
+  assert.deepEqual(restored['binaryData'], binaryData)
+  assert.equal(restored.metadata.annotations?.[NETWORK_ID_ANNOTATION], 'ab'.repeat(32))
+})
+
+test('the copy of another network’s genesis restores nothing', async (context) => {
+  const { objects, copy, restart } = await loseFinalGenesis(context)
+  const annotations = { ...copy.metadata.annotations, [NETWORK_ID_ANNOTATION]: 'cd'.repeat(32) }
+  objects.set(COPY, { ...copy, metadata: { ...copy.metadata, annotations } })
+  const { hub } = await restart()
+  await until('the problem', () => /genesis-0 was deleted/.test(JSON.stringify(hub.get(TESTNET))))
   assert.equal(hub.get(GENESIS), undefined)
 })
 

@@ -7,8 +7,9 @@ import {
   readPublishedGenesis,
 } from '../../objects/genesis-config-map.ts'
 import { LABEL } from '../../objects/labels.ts'
-import { genesisName, deriveGenesisInstance } from '../../objects/names.ts'
+import { genesisCopyName, genesisName, deriveGenesisInstance } from '../../objects/names.ts'
 import type { NetworkPlan } from '../../plan/network/network-plan.ts'
+import { loadGenesisCopy } from './genesis-copy.ts'
 import { buildGenesisInWorker } from './genesis.ts'
 import type { TestnetSnapshot } from '../clusters/hub-snapshot.ts'
 import type { KeyCoordinators } from './key-coordinators.ts'
@@ -41,12 +42,8 @@ export class GenesisCache {
    */
   async get(network: NetworkPlan, snapshot: TestnetSnapshot): Promise<NetworkGenesis> {
     const published = this.#keys.findPublished(network, snapshot)
-    if (!published?.networkId && hasHeldCeremony(network, snapshot)) {
-      const name = genesisName(network, 0)
-      throw new RangeError(
-        `the ConfigMap ${name} was deleted, and without a dealer it has to be restored from a backup`,
-      )
-    }
+    const held = findCeremonyResult(network, snapshot)
+    if (!published?.networkId && held !== undefined) return this.#restore(network, held, snapshot)
     if (published !== undefined) return published
     const key = genesisCacheKey(network, snapshot)
     const known = this.#cached.get(key)
@@ -68,6 +65,15 @@ export class GenesisCache {
       )
     }
     return this.keep(built, snapshot)
+  }
+
+  /** Reads a ceremony's genesis from its copy, unless that is of another network. */
+  async #restore(network: NetworkPlan, networkId: string, { object }: TestnetSnapshot) {
+    const copy = await loadGenesisCopy(this.#own, network, object.metadata.namespace ?? '')
+    if (copy?.networkId === networkId) return copy
+    throw new RangeError(
+      `the ConfigMap ${genesisName(network, 0)} was deleted, and so was its copy in the Secret ${genesisCopyName(network)}: without a dealer it has to be restored from a backup`,
+    )
   }
 
   /** Puts a genesis, or the files of a program's setup, into the cache. */
@@ -105,9 +111,10 @@ export class GenesisCache {
   }
 }
 
-function hasHeldCeremony({ keys, generation }: NetworkPlan, { shards }: TestnetSnapshot): boolean {
+/** Finds the network id that a generation's ceremony has given its Shards, if it held one. */
+function findCeremonyResult({ keys, generation }: NetworkPlan, { shards }: TestnetSnapshot) {
   const own = shards.filter(({ spec }) => spec.network.generation === generation)
-  return keys !== undefined && own.some(({ spec }) => spec.networkId !== undefined)
+  return keys && own.flatMap(({ spec }) => spec.networkId ?? [])[0]
 }
 
 function genesisCacheKey(network: NetworkPlan, { object }: TestnetSnapshot): string {

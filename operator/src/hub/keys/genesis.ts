@@ -11,7 +11,8 @@
  *
  * Without a dealer, this file builds the parameters of a ceremony instead. `key-coordinator.ts`
  * holds the ceremony and later registers the keys of new disks, and `key-coordinators.ts` keeps a
- * testnet's coordinators.
+ * testnet's coordinators. A ceremony's genesis cannot be built again, so `genesis-copy.ts` stores
+ * it a second time.
  *
  * The root Secret also yields the validators' tokens and the owner's key, with which
  * `drain-orders.ts` signs the request and the cancel of a resharding.

@@ -25,6 +25,7 @@ import type { Cause } from '../../plan/kubernetes/conditions.ts'
 import { formatShardSetName, listShardValidators } from '../../plan/network/shard-plan.ts'
 import { Registrar } from '../../keys/registrar.ts'
 import { findOwnerKeyProblem } from './drain-orders.ts'
+import { saveGenesisCopy } from './genesis-copy.ts'
 import type { TestnetSnapshot } from '../clusters/hub-snapshot.ts'
 import type { MemberCluster } from '../clusters/member-clusters.ts'
 import { readRootKey } from './root-secret.ts'
@@ -68,6 +69,8 @@ export class KeyCoordinator {
   #sinceMs = performance.now()
   #refreshed = { of: '', atMs: 0 }
   #failure: { readonly error: unknown } | null = null
+  /** The UID of the Shard for which this process has written the copy of the genesis. */
+  #copyOwner: string | undefined
   /** The last content of a ceremony's genesis ConfigMap, which cannot be rebuilt. */
   published: NetworkGenesis
   /** The message that says why the ceremony is waiting; undefined until validators were asked. */
@@ -77,6 +80,15 @@ export class KeyCoordinator {
   constructor(published: NetworkGenesis, options: KeyCoordinatorOptions) {
     this.published = published
     this.#options = options
+  }
+
+  /** Writes the second copy of the genesis, once the ceremony is over. @throws ApiError */
+  async keepCopy({ shards }: TestnetSnapshot): Promise<void> {
+    const { network, networkId } = this.published
+    const owner = shards.find(({ plan }) => plan.name === formatShardSetName(network, 0))?.object
+    if (networkId === null || owner === undefined || owner.metadata.uid === this.#copyOwner) return
+    await saveGenesisCopy(this.#options.own, this.published, owner)
+    this.#copyOwner = owner.metadata.uid
   }
 
   /**

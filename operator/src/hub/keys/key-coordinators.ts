@@ -44,9 +44,11 @@ export class KeyCoordinators {
    */
   async advance(snapshot: TestnetSnapshot, plan: Plan, attempts: Attempts): Promise<number> {
     let dueMs = Number.POSITIVE_INFINITY
-    if (plan.ending !== null || plan.isSuspended || snapshot.desired.spec.paused) return dueMs
+    if (plan.ending !== null || snapshot.desired.spec.paused) return dueMs
     for (const coordinator of this.#listCoordinators(snapshot)) {
       if (!snapshot.records.has(coordinator.published.network.generation)) continue
+      await attempts.run(null, () => coordinator.keepCopy(snapshot))
+      if (plan.isSuspended) continue
       await attempts.run(null, async () => {
         dueMs = Math.min(dueMs, coordinator.advance(snapshot))
       })

@@ -135,6 +135,8 @@ describe('real pods without a dealer', () => {
     assert.deepEqual(Object.keys(entries).sort(), [
       'activations',
       'admin-secret',
+      'genesis',
+      'identity',
       'root',
       'token-hashes',
     ])
