@@ -357,6 +357,7 @@ test('validator replace deletes one volume claim, and refuses if the keys cannot
       }
       if (path.endsWith('/demo')) return [200, { ...testnet, spec: { genesis: { keys } } }]
       if (path.includes('/secrets')) return [200, { items: [{ metadata: { name: 'demo-root' } }] }]
+      if (path.includes('/persistentvolumeclaims/')) return [200, claim(name)]
       if (/\/(?:pods|persistentvolumeclaims)(?:\?|$)/.test(path))
         return [200, { items: others.map(path.includes('/pods') ? readyPod : claim) }]
       const items = generations.map((each) => ({

@@ -104,9 +104,9 @@ export async function deleteTestnet(
 }
 
 /** Ends the pods of a Testnet, and keeps its volumes until somebody deletes it. */
-export function keepTestnetSuspended(cluster: UserCluster, name: string): Promise<void> {
+export async function keepTestnetSuspended(cluster: UserCluster, name: string): Promise<void> {
   const spec = { suspend: true, ttl: null, idleAfter: null }
-  return cluster.patch(RESOURCES.testnets, name, { spec })
+  await cluster.patch(RESOURCES.testnets, name, { spec })
 }
 
 /** Deletes a LoadTest, which stops its pods and undoes its Faults. */

@@ -12,6 +12,8 @@ import { type ReplacementFollower, findKeyReplacementObstacle } from '../plan/ke
 import { ClusterError, type UserCluster } from './user-cluster.ts'
 
 const POLL_MS = 1_000
+/** The annotation on a volume claim that a command is about to delete. */
+const REPLACING = 'shardnet.dev/replacing'
 
 /** The schema of the part of a Shard that lists its committee's pods. */
 const Seated = z.object({ status: z.object({ committee: z.array(z.string()) }) })
@@ -59,8 +61,8 @@ async function deleteClaim(
   name: string,
   { signal, onState }: ReplacementFollower,
 ): Promise<string | undefined> {
-  // A deleted claim cannot be taken back, and goes with its pod: a pause would take all at once.
-  for (; ; await delay(POLL_MS, undefined, { signal })) {
+  // The pause varies, so that two commands do not keep stopping each other.
+  for (; ; await delay(POLL_MS * (0.5 + Math.random()), undefined, { signal })) {
     const spec = await replaceableSpec(cluster, testnet, name)
     const pod = await findPod(cluster, name)
     const claim = findClaimName(pod)
@@ -72,12 +74,15 @@ async function deleteClaim(
       : await fetchCommittee(cluster, testnet, name)
     const size = committee?.length ?? spec.shards * spec.validatorsPerShard
     const needed = size - faultyMaxOf(spec.validatorsPerShard)
-    const others = (await stayingPods(cluster, testnet)).filter(
-      (each = '') => each !== name && (committee?.includes(each) ?? true),
-    ).length
+    const countOthers = async () =>
+      (await stayingPods(cluster, testnet)).filter(
+        (each = '') => each !== name && (committee?.includes(each) ?? true),
+      ).length
+    // A deleted claim cannot be taken back, and goes with its pod.
+    const others = await countOthers()
     if (others >= needed) {
-      signal.throwIfAborted()
-      await cluster.remove(RESOURCES.persistentVolumeClaims, claim)
+      const maySpare = async () => (await countOthers()) >= needed && !signal.aborted
+      if (!(await deleteUnlessOvertaken(cluster, testnet, claim, maySpare))) continue
       onState(`The volume claim ${claim} is deleted.`)
       return pod?.metadata?.uid
     }
@@ -86,6 +91,44 @@ async function deleteClaim(
       `${name} is not replaced until ${whom} are ready and keep their disks; now ${others} are.`,
     )
   }
+}
+
+/**
+ * Deletes a claim if `maySpare` holds, and no other command has deleted one since that was asked.
+ * Each command marks its claim, removes the marks of others, asks, and deletes only the version
+ * that it marked. So of two commands, the later one sees the other's deletion or makes it fail. A
+ * command that is killed leaves a mark that holds nobody up.
+ */
+async function deleteUnlessOvertaken(
+  cluster: UserCluster,
+  testnet: string,
+  claim: string,
+  maySpare: () => Promise<boolean>,
+): Promise<boolean> {
+  const claims = RESOURCES.persistentVolumeClaims
+  const mark = (name: string, value: string | null) =>
+    cluster
+      .patch(claims, name, { metadata: { annotations: { [REPLACING]: value } } })
+      .catch((error: unknown) => {
+        if (!isApiError(error, 404)) throw error
+      })
+  const marked = await mark(claim, 'true')
+  if (marked === undefined) return true
+  for (const { metadata } of await cluster.list(claims, selectValidators(testnet)))
+    if (metadata.name !== claim && metadata.annotations?.[REPLACING])
+      await mark(metadata.name, null)
+  if (!(await maySpare())) return false
+  try {
+    await cluster.remove(claims, claim, marked.metadata.resourceVersion)
+    return true
+  } catch (error) {
+    if (isApiError(error, 409)) return false
+    throw error
+  }
+}
+
+function selectValidators(testnet: string): string {
+  return `${LABEL.testnet}=${testnet},app.kubernetes.io/component=${COMPONENT.validator}`
 }
 
 async function fetchCommittee(cluster: UserCluster, testnet: string, name: string) {
@@ -111,7 +154,7 @@ function isReady(pod: Wire<V1Pod> | null): boolean {
 
 /** Names of the validators that are ready, on a claim that is not deleted. */
 async function stayingPods(cluster: UserCluster, testnet: string) {
-  const selector = `${LABEL.testnet}=${testnet},app.kubernetes.io/component=${COMPONENT.validator}`
+  const selector = selectValidators(testnet)
   const kept = new Set<string | undefined>()
   for (const { metadata } of await cluster.list(RESOURCES.persistentVolumeClaims, selector))
     if (metadata.deletionTimestamp === undefined) kept.add(metadata.name)

@@ -158,17 +158,22 @@ export class UserCluster {
     }
   }
 
-  /** Changes an object by a JSON merge patch (RFC 7386). */
-  async patch(resource: Resource, name: string, body: object): Promise<void> {
+  /** Changes an object by a JSON merge patch (RFC 7386), and returns it as it is then. */
+  async patch(resource: Resource, name: string, body: object): Promise<KubernetesObject> {
     const path = objectPath(resource, { namespace: this.namespace, name })
-    await this.#request({ verb: 'patch', path, contentType: 'application/merge-patch+json', body })
+    const contentType = 'application/merge-patch+json'
+    return (await this.#request({ verb: 'patch', path, contentType, body })) as KubernetesObject
   }
 
-  /** Deletes an object by name. A missing object is no error. */
-  async remove(resource: Resource, name: string): Promise<void> {
+  /**
+   * Deletes an object by name. A missing object is no error.
+   * @param resourceVersion makes it fail with 409 if the object has another version.
+   */
+  async remove(resource: Resource, name: string, resourceVersion?: string): Promise<void> {
     const path = objectPath(resource, { namespace: this.namespace, name })
+    const body = { apiVersion: 'v1', kind: 'DeleteOptions', preconditions: { resourceVersion } }
     try {
-      await this.#request({ verb: 'delete', path })
+      await this.#request({ verb: 'delete', path, ...(resourceVersion !== undefined && { body }) })
     } catch (error) {
       if (!isApiError(error, 404)) throw error
     }

@@ -195,3 +195,20 @@ test('a suspension begins only when no Shard reports a deleted claim', async (co
   setStatus(hub, shard, { conditions: [], deletedClaim: false })
   await until('the suspension', () => specOf(hub, shard).includes('"suspend":true'))
 })
+
+test('a suspension waits for a deleted claim that no Shard has reported yet', async (context) => {
+  const { hub, west } = await startHub(context)
+  const name = 'data-demo-g1-shard-1-0'
+  const path = `/api/v1/namespaces/default/persistentvolumeclaims/${name}`
+  const metadata = { name, namespace: 'default', deletionTimestamp: '2026-01-01T00:00:00Z' }
+  west.put(path, { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata })
+  const said = () => JSON.stringify(hub.get(TESTNET)?.['status'] ?? {})
+  const shard = `${OWN}/shards/demo-g1-shard-1`
+  edit(hub, { suspend: true })
+  await until('an answer', () => /suspen/i.test(said()))
+  assert.match(said(), /The suspension waits/)
+  assert.doesNotMatch(specOf(west, shard), /suspend/)
+  west.remove(path)
+  setStatus(west, shard, { conditions: [] })
+  await until('the suspension', () => specOf(west, shard).includes('"suspend":true'))
+})

@@ -117,6 +117,10 @@ test('a disk is given up only with the root Secret, and while the others keep th
   putValidator(1, 'False')
   assert.match(await firstStep(), /^kept: .*until 3 others/)
   putValidator(1)
+  const testnet = { apiVersion: 'shardnet.dev/v1alpha1', kind: 'Testnet' }
+  put(`${OWN}/testnets/demo`, { ...testnet, spec: { ...spec, suspend: true } })
+  assert.match(await firstStep(), /^kept: .*is suspended/)
+  put(`${OWN}/testnets/demo`, { ...testnet, spec })
   putValidator(0, 'False')
   assert.match(await firstStep(), /^gone/)
 

@@ -55,6 +55,7 @@ import { FailedCreateEvents } from '../../client/failed-create-events.ts'
 import type { KindInformers } from '../../client/kind-informers.ts'
 import type { PodEvictions } from '../loads/pod-evictions.ts'
 import { CutChecker } from './cut-checker.ts'
+import { withDeletedClaims } from './deleted-claims.ts'
 import { GenesisCache } from '../keys/genesis-cache.ts'
 import { HubActions } from './hub-actions.ts'
 import { ProgramSetup } from './program-setup.ts'
@@ -170,7 +171,7 @@ export class TestnetController {
     if (settlement.kind === 'tookOver') await this.#options.events.report(object, TOOK_OVER)
     if (settlement.kind !== 'settled') return SOON_MS
     const settled = this.#keys.observe({ ...cached, identity: settlement.identity })
-    return this.#advance(withRpcReport(settled, this.#options))
+    return this.#advance(await withDeletedClaims(withRpcReport(settled, this.#options)))
   }
 
   /** Plans a Testnet that is tied to its ledger, carries out the actions, and reports. */

@@ -16,7 +16,7 @@ export interface ReplacementFollower {
  * testnet; null if one may.
  */
 export function findKeyReplacementObstacle(
-  { genesis, validatorsPerShard, paused }: Testnet['spec'],
+  { genesis, validatorsPerShard, paused, suspend }: Testnet['spec'],
   isSettled: boolean,
 ): string | null {
   if (genesis.keys !== 'Distributed')
@@ -24,5 +24,6 @@ export function findKeyReplacementObstacle(
   if (faultyMaxOf(validatorsPerShard) === 0)
     return `has committees of ${validatorsPerShard}, which can spare no member; expected at least 4`
   if (paused) return 'is paused'
+  if (suspend === true) return 'is suspended'
   return isSettled ? null : 'is being created or resharded'
 }

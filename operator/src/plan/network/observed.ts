@@ -108,7 +108,7 @@ export interface ObservedTestnet {
   readonly isDeleted?: boolean
   /** Whether a fault that was injected into the testnet has yet to be undone. */
   readonly hasFaults?: boolean
-  /** Whether a Shard reports a deleted volume claim that its validator has yet to give up. */
+  /** Whether a validator has yet to give up a volume claim that is deleted. */
   readonly hasDeletedClaims?: boolean
   /**
    * Milliseconds for which the testnet has committed no transaction; 0 where nobody measures that.
