@@ -2,7 +2,8 @@ import type { FinalStatus } from '../src/counting/final-status.ts'
 import { Tally } from '../src/counting/tally.ts'
 import { assembleFigures } from '../src/analysis/assemble.ts'
 import type { Criteria } from '../src/analysis/criteria.ts'
-import type { LoadResult, SafetyCheck } from '../src/result/result.ts'
+import type { Reading } from '../src/resources/reading.ts'
+import type { LoadFigures, LoadResult, SafetyCheck } from '../src/result/result.ts'
 import type { ChainResult } from '../src/result/chain-shape.ts'
 import type { RunEvent } from '../src/result/event-shape.ts'
 import type { Unseen } from '../src/result/unseen-shape.ts'
@@ -29,6 +30,10 @@ export interface RunScript {
   readonly isLate?: boolean
   readonly latencyMs?: number
   readonly chain?: ChainResult
+  readonly readings?: readonly Reading[]
+  /** Replaces parts of the figures before they are judged. */
+  readonly figures?: Partial<LoadFigures>
+  readonly validatorHeights?: LoadFigures['validatorHeights']
 }
 
 /** The result of such a run, by the same code as that of a real one. */
@@ -68,14 +73,16 @@ export function resultOf(script: RunScript): LoadResult {
     heightsLast: heights,
     interrupted: script.interrupted ?? false,
     unseen: script.unseen ?? [],
+    validatorHeights: script.validatorHeights,
   }
-  const figures = assembleFigures(request, tally, end, { readings: [], cores: 2, substitutions: 0 })
+  const { readings = [] } = script
+  const figures = assembleFigures(request, tally, end, { readings, cores: 2, substitutions: 0 })
   const deviations = (script.deviations ?? []).map((text) => {
     return { kind: 'note', from: figures.startedAt, text, deviation: true } as const
   })
   const events = [...figures.events, ...(script.events ?? [])]
   return judgeRun(
-    { ...figures, events, ...(script.chain && { chain: script.chain }) },
+    { ...figures, ...script.figures, events, ...(script.chain && { chain: script.chain }) },
     deviations,
     script.safety,
   )

@@ -97,6 +97,7 @@ test('a killed proposer costs a skipped view and no timeout', async () => {
     ],
   )
   assert.deepEqual([result.window.fromMs, result.safety.kind], [6_000, 'notChecked'])
+  assert.ok(result.verdict.criteria.every(({ name }) => name !== 'following'))
   const slow = await simulated(underFault(kill, { protocol: { viewTimeoutMs: 6_000 } }))
   assert.ok(Number(effectOf(slow).blockGapMs) < 700)
 })

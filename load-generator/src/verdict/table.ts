@@ -18,6 +18,7 @@ import {
 } from './checks.ts'
 import { judgeFinality } from './finality.ts'
 import type { Judgement } from './finding.ts'
+import { hasFollowedValidators, judgeFollowing } from './following.ts'
 import type { JudgedRun } from './judged-run.ts'
 import { findP99, judgeGoodput, judgeKnee, judgeP99, judgeRate, judgeSteadiness } from './limits.ts'
 import { judgeDeviations, judgeGenerator, judgeObservation } from './run-checks.ts'
@@ -79,6 +80,13 @@ export const CRITERIA: readonly Criterion[] = [
     applies: ({ isSupervised, figures }) =>
       isSupervised || figures.events.some(({ kind }) => kind === 'restart'),
     judge: judgeCrashes,
+  },
+  {
+    name: 'following',
+    label: 'Validators follow their shards',
+    rule: 'No validator of a testnet ends the run silent, or stuck behind its shard, for over 10 s without a cause.',
+    applies: hasFollowedValidators,
+    judge: judgeFollowing,
   },
   {
     name: 'recovery',

@@ -88,6 +88,27 @@ test('a search is aborted by a resharding that only an event of its chain shows'
   assert.equal(search?.knee, null)
 })
 
+test('a search does not pass if a validator fell silent after the trial that it shows', async (t) => {
+  useSimulatedTime(t)
+  let hasOverloadBegun = false
+  // A socket cannot follow simulated time.
+  t.mock.method(globalThis, 'fetch', ({ host }: URL) => {
+    const status = hasOverloadBegun && host === 'validator-1.invalid' ? 503 : 200
+    return Promise.resolve(new Response('', { status }))
+  })
+  const figures = await findKnee(idealChain({ blockMs: 100, seed: 1 }), {
+    ...OPTIONS,
+    ...planSearch(resolveSearchRequest(SearchSpec.parse({ rateMin: 20, rateMax: 40 }))),
+    targets: [0, 1].map((validator) => {
+      return { shard: 0, validator, httpAddress: `validator-${validator}.invalid` }
+    }),
+    onPhase: () => (hasOverloadBegun = true),
+  })
+  const { kind, reasons } = judgeRun(figures, []).verdict
+  assert.equal(kind, 'undecided')
+  assert.match(reasons.join(), /Validator 0\/1 no longer answered/)
+})
+
 test('a signed file that the first trial would use up is refused before the start', () => {
   const place = { shards: 1, accountsPerShard: 2, payloadBytesMax: 0, blockIntervalMs: 1, cores: 1 }
   const pathsWith = (lines: number) => {
