@@ -235,17 +235,24 @@ export function computeExtrapolationFactor({ shards, wholeShards }: LargeScalePl
   return shards / wholeShards
 }
 
-/** The shortest time between the blocks of a busy shard. */
-export function computeBusyBlockIntervalMs({ timing }: LargeScalePlan): number {
-  return Math.max(BUSY_PAUSE_MS_MIN, timing.blockIntervalMs)
+/**
+ * Estimates the time between the blocks of a busy shard. A proposer's pause begins when the block
+ * before has reached it.
+ */
+export function estimateBlockPeriodMs({ timing, sites, delayMs }: LargeScalePlan): number {
+  const delaysMs = sites === null ? [delayMs] : listValidatorDelays(sites)
+  const meanMs = delaysMs.reduce((sum, ms) => sum + ms) / delaysMs.length
+  return Math.max(BUSY_PAUSE_MS_MIN, timing.blockIntervalMs) + meanMs
 }
 
 /**
- * Returns a shard's start time, within one block interval. Real shards are not in step, and
- * multiples of the golden ratio spread any number of them evenly.
+ * Returns a shard's start time. Real shards are not in step, and multiples of the golden ratio
+ * spread any number of them evenly over the time between two blocks. No replica proposes before its
+ * clock shows one block interval, so shards that started earlier would all begin at that moment.
  */
 export function computeShardStartMs(plan: LargeScalePlan, shard: number): number {
-  return computeBusyBlockIntervalMs(plan) * (((shard * (Math.sqrt(5) - 1)) / 2) % 1)
+  const phase = ((shard * (Math.sqrt(5) - 1)) / 2) % 1
+  return plan.timing.blockIntervalMs + phase * estimateBlockPeriodMs(plan)
 }
 
 /**

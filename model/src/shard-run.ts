@@ -99,8 +99,8 @@ export class ShardRun implements ShardContext {
     })
     this.#clients = new Clients(this, shared.draws, this.#members)
     this.#meter = new Meter(this, this.#members)
-    for (const member of this.#members)
-      member.at(computeShardStartMs(plan, shard), () => member.start())
+    const startMs = computeShardStartMs(plan, shard)
+    for (const member of this.#members) member.at(startMs, () => member.start())
   }
 
   get members(): readonly Member[] {

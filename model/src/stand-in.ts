@@ -30,11 +30,7 @@ import {
   votePreimage,
 } from '@shardnet/protocol/wire'
 import { ACCOUNTS_PER_SHARD, type LargeScaleGenesis, ROW_BYTES } from './genesis.ts'
-import {
-  computeBusyBlockIntervalMs,
-  findSimulatedReceiverShard,
-  computeShardStartMs,
-} from './plan.ts'
+import { estimateBlockPeriodMs, findSimulatedReceiverShard, computeShardStartMs } from './plan.ts'
 import type { ShardContext } from './shard-context.ts'
 import { delaySendTimeTag } from './tally.ts'
 
@@ -64,7 +60,7 @@ export class StandIn {
   constructor(source: ShardContext, shard: number) {
     const { plan } = source
     const aheadMs = computeShardStartMs(plan, shard) - computeShardStartMs(plan, source.shard)
-    this.lagMs = aheadMs < 0 ? aheadMs + computeBusyBlockIntervalMs(plan) : aheadMs
+    this.lagMs = aheadMs < 0 ? aheadMs + estimateBlockPeriodMs(plan) : aheadMs
     this.#genesis = source.genesis
     this.#source = source.chain.ledger
     this.#shard = shard

@@ -118,6 +118,16 @@ test('a block is reported when the member after the f fastest has executed it', 
   )
 })
 
+test('shards make their blocks out of step, over the whole time between two blocks', () => {
+  const choices = { shards: 8, size: 4, rate: 400, loadMs: 4_000 }
+  const { shards } = runHere({ ...choices, blockIntervalMs: 300, delayMs: 100 }).outcome
+  const timesMs = shards.flatMap(({ blocks }) => blocks.map(({ atMs }) => atMs))
+  const lateMs = timesMs.filter((atMs) => atMs > 2_000).toSorted((a, b) => a - b)
+  const longestMs = Math.max(...lateMs.map((atMs, at) => atMs - (lateMs[at - 1] ?? atMs)))
+  // A shard has a block every 400 ms: its interval and one delay.
+  assert.ok(lateMs.length > 30 && longestMs < 400 / 3, `${longestMs} ms without any block`)
+})
+
 test('money that appears violates an invariant', () => {
   const { plan, outcome } = runHere({ shards: 1, size: 4, loadMs: 1_000 })
   const shards = outcome.shards.map((shard) => ({ ...shard, balances: shard.balances + 1n }))

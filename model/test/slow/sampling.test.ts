@@ -8,7 +8,7 @@ import {
 } from '../../src/parts/index.ts'
 import type { LargeScaleResult } from '../../src/result.ts'
 
-test('in latency by kind and the busiest thread, a sample is within 5 % of the whole run', async () => {
+test('in latency and CPU time, a sample is within 5 % of the whole run', async () => {
   // Enough shards for paced bundles, and members for the rules of large committees. With half of
   // the transfers crossing, the p50 of all would lie in the gap between the two kinds.
   const choices = { shards: 9, size: 17, rate: 900, crossShare: 0.7, loadMs: 18_000 }
@@ -16,21 +16,16 @@ test('in latency by kind and the busiest thread, a sample is within 5 % of the w
     runLargeScale(planLargeScale({ ...choices, blockIntervalMs: 500, wholeShards }))
   const sample = await run(2)
   const all = await run(9)
-  const figures: readonly (readonly [
-    (run: LargeScaleResult) => number | null | undefined,
-    number,
-  ])[] = [
-    // This one lies among the quickest transfers across shards, which a sample makes slower.
-    [({ load }) => load.latency.summary?.p50Ms, 0.1],
-    [({ load }) => load.latency.byKind[0]?.summary.p50Ms, 0.05],
-    [({ load }) => load.latency.byKind[1]?.summary.p50Ms, 0.05],
-    [({ load }) => load.simulated?.usage.threadShareMax, 0.05],
-    // Among stand-ins, members fetch a third more bundles, and each fetch wakes two of them.
-    [({ load }) => load.simulated?.usage.cores, 0.1],
+  const figures: readonly ((run: LargeScaleResult) => number | null | undefined)[] = [
+    ({ load }) => load.latency.summary?.p50Ms,
+    ({ load }) => load.latency.byKind[0]?.summary.p50Ms,
+    ({ load }) => load.latency.byKind[1]?.summary.p50Ms,
+    ({ load }) => load.simulated?.usage.threadShareMax,
+    ({ load }) => load.simulated?.usage.cores,
   ]
-  for (const [read, shareMax] of figures) {
+  for (const read of figures) {
     const share = (read(sample) ?? NaN) / (read(all) ?? NaN) - 1
-    assert.ok(Math.abs(share) < shareMax, `${String(read)}: ${share}`)
+    assert.ok(Math.abs(share) < 0.05, `${String(read)}: ${share}`)
   }
   assert.ok(sample.steps < 0.3 * all.steps)
 })
