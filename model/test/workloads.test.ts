@@ -85,7 +85,7 @@ const PROPOSER = { role: 'Proposer', shards: [0] }
 test('a killed proposer costs a skipped view and no timeout', async () => {
   const kill = { action: 'kill', selector: PROPOSER }
   const result = await simulated(underFault(kill))
-  // Real validators in these regions have gaps of 300 to 700 ms, and the model's are shorter.
+  // The proposer may be the validator in Tokyo, without which a quorum needs no long link.
   const { blockGapMs } = effectOf(result)
   const skippedMs = 1.5 * (result.steadyState.blockIntervalMs ?? assert.fail('no blocks'))
   assert.ok(blockGapMs !== null && blockGapMs > skippedMs && blockGapMs < 700, `${blockGapMs} ms`)
@@ -100,6 +100,15 @@ test('a killed proposer costs a skipped view and no timeout', async () => {
   assert.ok(result.verdict.criteria.every(({ name }) => name !== 'following'))
   const slow = await simulated(underFault(kill, { protocol: { viewTimeoutMs: 6_000 } }))
   assert.ok(Number(effectOf(slow).blockGapMs) < 700)
+})
+
+test('a skipped view whose quorum needs the farthest validator lasts as long as in a real run', async () => {
+  for (const seat of [0, 1]) {
+    const selector = { shards: [0], validators: [seat] }
+    const { blockGapMs } = effectOf(await simulated(underFault({ action: 'kill', selector })))
+    // Real validators in these regions have gaps of 300 to 700 ms.
+    assert.ok(blockGapMs !== null && blockGapMs > 300 && blockGapMs < 700, `${blockGapMs} ms`)
+  }
 })
 
 test('under each fault every transfer commits once, and a shard stalls only without a quorum', async () => {
