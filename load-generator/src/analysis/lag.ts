@@ -45,6 +45,8 @@ const GROWTH_INTERVALS_MIN = 6
 const STANDSTILL_MIN = 0.95
 /** The number of transactions that have to wait in a standstill. Fewer may be single losses. */
 const WAITING_MIN = 5
+/** The share of intervals without a commit above which a level backlog stands still. */
+const STILL_SHARE_MIN = 0.9
 
 /**
  * Measures the lag in each interval of a queue.
@@ -95,28 +97,50 @@ function countIntervalsBack(offered: readonly number[], row: number, open: numbe
 /**
  * Finds the times in which the lag rose with the clock, so that nothing or next to nothing
  * finished. Each is as many whole seconds long as the lag rose, also in its first interval.
+ * @param neverFinished the number of transactions that stay in the backlog for good.
  */
-export function findStandstills(lags: readonly Lag[]): readonly Span[] {
-  const runs: { readonly base: Lag; first: Lag; peak: Lag; most: number }[] = []
+export function findStandstills(lags: readonly Lag[], neverFinished: number): readonly Span[] {
+  const runs: Rise[] = []
   for (const [row, lag] of lags.entries()) {
     const run = runs.at(-1)
     const leastMs = run && run.first.lagMs + STANDSTILL_MIN * (lag.fromMs - run.first.fromMs)
     if (run === undefined || (lag.committed > 0 && lag.lagMs < (leastMs ?? 0)))
-      runs.push({ base: findLowest([lag, lags[row - 1] ?? lag]), first: lag, peak: lag, most: 0 })
+      runs.push({ base: findLowest([lag, lags[row - 1] ?? lag]), first: lag, peak: lag, later: [] })
     else {
       if (lag.lagMs < (leastMs ?? 0)) run.first = lag
       if (lag.lagMs > run.peak.lagMs) run.peak = lag
-      run.most = Math.max(run.most, lag.backlog)
+      run.later.push(lag)
     }
   }
   return runs
-    .filter(({ base, most }) => most - base.backlog >= WAITING_MIN)
+    .filter((run) => hasWaiting(run, neverFinished))
     .map(({ base, peak }) => {
       // The second half of a long interval may lie after it.
       const untilMs = (peak.fromMs + peak.untilMs + 1_000) / 2
       const forMs = 1_000 * Math.floor((peak.lagMs - base.lagMs) / 1_000 + 1e-6)
       return { fromMs: Math.max(base.fromMs, untilMs - forMs), untilMs }
     })
+}
+
+/** Consecutive intervals in which the lag rose with the clock. */
+interface Rise {
+  readonly base: Lag
+  first: Lag
+  peak: Lag
+  /** The intervals after the one that began it. */
+  readonly later: Lag[]
+}
+
+/**
+ * Whether transactions waited during a rise of the lag. They did if the backlog grew or, since it
+ * cannot grow after the load's end, if it stayed while hardly any interval had a commit.
+ */
+function hasWaiting({ base, later }: Rise, neverFinished: number): boolean {
+  if (later.some(({ backlog }) => backlog - base.backlog >= WAITING_MIN)) return true
+  const still = later.filter(
+    (lag) => lag.committed === 0 && lag.backlog - neverFinished >= WAITING_MIN,
+  )
+  return still.length > STILL_SHARE_MIN * later.length
 }
 
 /**

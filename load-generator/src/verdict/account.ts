@@ -93,7 +93,7 @@ export function isRecovering({ excuses }: Track, atMs: number): boolean {
   return excuses.some(({ cause, healedMs }) => cause !== 'pause' && healedMs + RECOVERY_MS > atMs)
 }
 
-function observeStage(stage: Stage, { series }: LoadFigures): readonly Observed[] {
+function observeStage(stage: Stage, { series, counts }: LoadFigures): readonly Observed[] {
   const blockMs = stage.steadyState.blockIntervalMs ?? 0
   const lowestMs = series.latencyByKind.map(({ p50Ms }) =>
     Math.min(...p50Ms.filter((ms) => ms !== null)),
@@ -109,7 +109,7 @@ function observeStage(stage: Stage, { series }: LoadFigures): readonly Observed[
       of ? measureLags(of, overMs).filter(isInStage) : []
     const gaps = gapsOf(shard)
     const leastMs = unusualGapMs(blockMs)
-    const standstills = findStandstills(measure(queue, 0))
+    const standstills = findStandstills(measure(queue, 0), counts.lost + counts.unobserved)
       .filter((span) => lengthMs(span) >= unusualGapMs(usualMs))
       // One adds nothing to a single gap, but blocks that take nothing do not divide it.
       .filter((span) => gaps.every((gap) => coveredMs(subtractSpans([span], [gap])) >= leastMs))

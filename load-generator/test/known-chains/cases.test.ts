@@ -545,6 +545,13 @@ test('empty blocks fail a run also in its last second, and in the coarse series 
   assertVerdict(result, 'failed', /^Shard 2/)
 })
 
+test('empty blocks fail a run although its backlog no longer grows', async (t) => {
+  useSimulatedTime(t)
+  const slowdowns = [{ fromMs: 59_900, untilMs: 110_000, capacity: 0 }]
+  for (const seed of [1, 2, 3, 4])
+    assertVerdict(await run({ seed, blockMs: 500, slowdowns }), 'failed', /waiting for [45]\d/)
+})
+
 test('the pause of a resharding does not excuse a stall that began before it', async (t) => {
   useSimulatedTime(t)
   const stalls = [{ fromMs: 20_000, untilMs: 61_000 }]
