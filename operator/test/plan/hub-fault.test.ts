@@ -220,6 +220,17 @@ test('a Fault that is deleted while it lasts is a deviation, and one deleted aft
   assert.deepEqual(accountOf(world.at(25), CREATED + 30_000).deviations, [])
 })
 
+test('a fault that ends after the schedule is no deviation, although transactions still wait', () => {
+  const { fault, status } = new FaultWorld(TESTNET, PAUSE).at(5)
+  const course = readFaultOutcome(fault.spec, status, CREATED + 16_000)
+  const countDeviations = (toMs: number) => {
+    const window = { fromMs: 0, toMs }
+    const load = { ...FIGURES, window, startedAt: new Date(CREATED).toISOString() }
+    return listPlannedFaultEvents([fault.spec], [course], load).filter((of) => of.deviation).length
+  }
+  assert.deepEqual([countDeviations(15_000), countDeviations(17_000)], [0, 1])
+})
+
 test('faults of load tests with a common name prefix get distinct names of at most 32 characters', () => {
   const long = 'a-load-with-quite-a-long-name-'
   const names = [`${long}1`, `${long}2`, 'short'].flatMap((name) =>

@@ -1,5 +1,5 @@
 import type { LoadFigures, TestnetEvent } from '@shardnet/load-generator'
-import { findVotingPowers, toRunMs, toWallMs } from '@shardnet/load-generator/schema'
+import { findLoadEndMs, findVotingPowers, toRunMs, toWallMs } from '@shardnet/load-generator/schema'
 import type { FaultPlan } from '../../api/fault.ts'
 import type { FaultStatus } from '../../api/fault-status.ts'
 import { formatFault } from '../../api/fault-text.ts'
@@ -115,8 +115,9 @@ function describeDeviation(
   if (startMs > loadEndMs) return 'began only after the load had ended'
   if (hit < selected) return `hit only ${hit} of ${formatValidatorCount(selected)}`
   const lastedMs = course.lastedMs ?? (endMs ?? Infinity) - startMs
-  // A fault that outlasts the load is no deviation, whenever it ends.
-  const isEarly = hasFaultEndedEarly(fault, lastedMs) && startMs + lastedMs < loadEndMs
+  // A fault that outlasts the schedule is no deviation, whenever it ends.
+  const sentMs = toWallMs(load, findLoadEndMs(load))
+  const isEarly = hasFaultEndedEarly(fault, lastedMs) && startMs + lastedMs < sentMs
   return isEarly ? `ended after ${Math.round(lastedMs / 1_000)}s` : null
 }
 
