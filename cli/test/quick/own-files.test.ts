@@ -66,6 +66,7 @@ const WRITERS = {
   'cli/src/results/earlier-outputs.ts': 'moves and removes only what is a report by its content',
   'cli/src/backends/profile.ts': 'writes only files that do not exist',
   'cli/src/backends/program-run.ts': 'moves the data of a program aside, to a new name',
+  'cli/src/backends/script-logs.ts': 'the logs of a run’s scripts, in its emptied folder of logs',
   'cli/src/arguments/typed-file.ts':
     'writes new files, and that of --json after a look at what it holds',
   'operator/src/local/state/admin-secret.ts': 'a fixed name in the folder of a testnet',

@@ -38,7 +38,7 @@ function summarise(objects: Objects) {
     const part = metadata.labels?.[LABEL.part]
     if (kind === 'Shard') return [[path, spec]]
     if (kind === 'StatefulSet') return [[path, metadata.annotations]]
-    if (part === 'genesis' || part === 'result') return [[path, binaryData]]
+    if (part === 'genesis' || part === 'result') return [[path, binaryData ?? data]]
     if (part === 'keys') return [[path, data]]
     return part === 'root' ? [[path, (data as { readonly root: string }).root]] : []
   })
@@ -95,7 +95,12 @@ for (const file of FILES) {
       await operate('both', 'next')
       await untilReconciled(server)
       await halt()
-      assert.deepEqual(summarise(server.objects), summarise(stored))
+      // A genesis without a dealer gets a copy, if it has none yet.
+      const before = summarise(stored)
+      const genesis =
+        before[`${CORE}/configmaps/ceremony-g1-genesis-0`] ?? assert.fail('no genesis')
+      const copy = { [`${CORE}/secrets/ceremony-g1-genesis`]: genesis }
+      assert.deepEqual(summarise(server.objects), { ...before, ...copy })
       // The fake server does not add Kubernetes' defaults to what was applied.
       for (const path of pathsOf(server, 'StatefulSet'))
         assert.equal(findDrift(server.get(path)?.['spec'], stored.get(path)?.['spec']), null, path)
