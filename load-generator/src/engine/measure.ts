@@ -114,7 +114,10 @@ export async function measureRun(
   }
 }
 
-/** Extends a run's callback for progress by the late reading, if the others are too far apart. */
+/**
+ * Wraps a run's progress callback so that it also reads the validators' metrics shortly before the
+ * end, in a run whose regular readings are too far apart to show a late hang.
+ */
 function addLateReading(
   metrics: MetricsWatch,
   endMs: number,

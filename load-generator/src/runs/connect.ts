@@ -31,7 +31,7 @@ export interface ChainTarget {
   readonly spec: ChainSpec
   readonly inputs: ChainInputs
   readonly signal: AbortSignal
-  /** Set if the work only returns the money of earlier loads. */
+  /** Set for `--refund`, which returns the money of earlier loads and needs no spending limit. */
   readonly isRefund?: true
   /** Receives a message for each step, for the plan's cost and for warnings. None has a secret. */
   readonly say: (text: string) => void

@@ -66,7 +66,7 @@ interface LoadEnd {
   readonly finalized: number
   /** Whether the chain makes blocks only when it has transactions. */
   readonly isIdle: boolean
-  /** Whether the load made its own transactions, so that the chain takes more of their kind. */
+  /** Whether the generator can make one more transaction, which it cannot for a signed file. */
   readonly takesWrites: boolean
 }
 

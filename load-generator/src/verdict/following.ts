@@ -28,7 +28,10 @@ const DOUBTS = {
 const STARVING: ReadonlySet<string> = new Set(['cpu', 'eventLoop', 'disk'])
 
 const Ids = z.array(z.number()).optional()
-/** The plan of a fault that is not the LoadTest's, and so names nobody, if it stops validators. */
+/**
+ * Schema of a kill, pause or partition that was injected by hand. Its event lists no validators, so
+ * the selector tells whom it may have hit.
+ */
 const StoppingPlan = z.object({
   action: z.enum(['kill', 'pause', 'partition']),
   selector: z.object({ shards: Ids, validators: Ids }).optional(),
@@ -73,7 +76,7 @@ function isUnexplained(span: Span, explanations: readonly Span[], figures: LoadF
   return coveredMs(subtractSpans([span], [...explanations, after])) > STALL_MS
 }
 
-/** The time of an event, and the time that a validator has to recover from it. */
+/** Extends the span of an event by the time that a validator has to recover from it. */
 function addRecoveryTime({ atMs, untilMs = atMs }: Pick<RunEvent, 'atMs' | 'untilMs'>): Span {
   return { fromMs: atMs, untilMs: untilMs + RECOVERY_MS }
 }

@@ -53,7 +53,7 @@ export interface Chain {
     figures: LoadFigures,
     signal: AbortSignal,
   ): Promise<{ readonly findings: readonly string[]; readonly events: readonly RunEvent[] }>
-  /** The writes so far that blocks had too often. Absent on a chain that does not track them. */
+  /** The writes that blocks have listed more often than they were submitted; only for a driver. */
   readonly surplus?: Surplus
   /** Aborted, with the error to report, when a user's code can make no more calls. */
   readonly broken?: AbortSignal

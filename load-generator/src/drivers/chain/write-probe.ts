@@ -6,7 +6,7 @@ import { type Endpoint, RpcError } from './endpoint.ts'
 const POLL_MS = 100
 /** The time for which an accepted write may be in no block, before another one follows. */
 const PATIENCE_MS = 3_000
-/** A share of a driver's transactions that lies beyond those of any load. */
+/** Makes a driver number the probe's writes from a billion on, so that none repeats the load's. */
 const AFTER_LOAD = { index: 1_000_000_000, of: 1 }
 
 /**
@@ -22,7 +22,7 @@ export class WriteProbe {
   #height: number | null = null
   #dueMs = 0
 
-  /** Returns null for a chain whose transactions need a funder. */
+  /** Creates a probe for a chain's nodes; null if its transactions need a funded account. */
   static open(chain: Chain, endpoints: readonly Endpoint[]): WriteProbe | null {
     const source = chain.openSource?.(AFTER_LOAD)
     return source === undefined ? null : new WriteProbe(chain, source, endpoints)

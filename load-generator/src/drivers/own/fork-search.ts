@@ -3,7 +3,7 @@ import { catchRpcError, type Endpoint, RpcError } from '../chain/endpoint.ts'
 /** The number of heights that are read at once. */
 const AT_ONCE = 16
 
-/** The blocks to compare between nodes, and the means to read them. */
+/** The input of `searchFork`: the nodes, the heights to compare, and a reader of their blocks. */
 export interface ForkSearch {
   readonly endpoints: readonly Endpoint[]
   /** The head of each endpoint; -1 for one that does not answer. */

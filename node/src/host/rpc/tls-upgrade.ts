@@ -15,7 +15,7 @@ const SWITCHING = `HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUp
 
 let secureContext: SecureContext | undefined
 
-/** Whether a request asks for TLS on a connection that has none. Layers would have no bound. */
+/** Whether a request asks for TLS on a plain connection. TLS within TLS could nest without end. */
 export function isTlsUpgrade(request: IncomingMessage): boolean {
   const isAsked = readRequestPath(request) === DATA_PATH && request.headers.upgrade === TLS_UPGRADE
   return isAsked && !(request.socket instanceof TLSSocket)

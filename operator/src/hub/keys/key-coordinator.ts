@@ -69,7 +69,7 @@ export class KeyCoordinator {
   #sinceMs = performance.now()
   #refreshed = { of: '', atMs: 0 }
   #failure: { readonly error: unknown } | null = null
-  /** The UID of the Shard for which this process has written the copy of the genesis. */
+  /** The UID of the Shard that owns the Secret with the genesis; unset until that is written. */
   #copyOwner: string | undefined
   /** The last content of a ceremony's genesis ConfigMap, which cannot be rebuilt. */
   published: NetworkGenesis

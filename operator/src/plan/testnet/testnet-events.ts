@@ -95,7 +95,7 @@ function cutEvents({ before, after }: StatusChange): readonly PlannedEvent[] {
   return isTold === true ? [] : [{ type, reason, action: 'Reshard', note }]
 }
 
-/** The warning that the RPC node no longer has the data that it had. */
+/** Plans the event `HistoryLost` if the RPC node's disk was emptied, replaced or set back. */
 function historyEvents(change: StatusChange): readonly PlannedEvent[] {
   const cause = explainLostHistory(change)
   if (cause === null) return []
