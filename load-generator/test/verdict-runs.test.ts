@@ -162,6 +162,11 @@ const table: Readonly<Record<string, readonly [RunScript, string, RegExp]>> = {
     'failed',
     /no block for 41\.0 s .* Meanwhile/,
   ],
+  'it is never in sight, and a fault excuses most of that time': [
+    { withoutBlocks: [0, 60], unseen: unseen(0, null), events: [fault(5, 45)] },
+    'undecided',
+    /^Shard 1 was not seen to make a block, and was out of sight at the end/,
+  ],
   'blocks are 10 s apart': [{ blockSeconds: 10 }, 'passed', /is met\. Note: Safety/],
   'the generator is always late, and no figure is asked for': [
     { isLate: true },

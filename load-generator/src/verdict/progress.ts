@@ -171,7 +171,9 @@ function judgeBlockCount(track: Track, run: JudgedRun): readonly Finding[] {
       return `${name} made blocks ${formatMs(track.blockMs)} apart, and it takes ${BLOCKS_MIN} of them to tell slow blocks from stalls`
     })
   if (unseen.some((each) => each.shard === shard.shard && each.untilMs === null))
-    return findIf(true, 'unobserved', 'outOfSight')
+    return findIf(true, 'unobserved', 'outOfSight', () => {
+      return `${name} was not seen to make a block, and was out of sight at the end`
+    })
   // An idle shard may wait longer for its next block than a run lasts.
   if (shard.sent === 0)
     return findIf(true, 'unobserved', 'idle', () => `${name} got no load and made no block`)
