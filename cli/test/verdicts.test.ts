@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { writeFileSync } from 'node:fs'
+import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -152,6 +152,35 @@ test('a stall and a crash that no fault has planned fail their runs', async (con
 
   const crashed = await loadWhile('crashed', async () => process.kill(pids[3] ?? NaN, 'SIGKILL'))
   assert.match(crashed.reasons[0] ?? '', /^A validator ended unasked at .*shard-0-3 exited/)
+})
+
+test('a validator that hangs in the last seconds, or loses its disk in a kill, fails its run', async (context) => {
+  const testnet = LocalTestnet.forTest(context, { name: 'v' })
+  writeFileSync(join(testnet.home, 'testnet.yaml'), TESTNET)
+  const up = await testnet.run(['up', '--detach', '--mode', 'processes', 'testnet.yaml'])
+  assert.equal(up.code, 0, up.errors)
+  const { folder, validators } = await testnet.status()
+  const pid = validators[2]?.pid ?? assert.fail()
+
+  const hung = testnet.start(
+    'load --rate 20 --duration 8s --set safetyCheck=false --out hung'.split(' '),
+  )
+  await hung.says(/^[5-8] s of 8 s/m)
+  process.kill(pid, 'SIGSTOP')
+  const { code } = await hung.ended
+  process.kill(pid, 'SIGCONT')
+  assert.equal(code, 1)
+  assert.match(testnet.resultIn('hung').verdict.reasons.join(), /^Validator 0\/2 did not answer/)
+
+  const fault = 'faults[0]={action: kill, selector: {validators: [3]}, at: 2s, for: 4s}'
+  const wiped = testnet.start([
+    ...'load --rate 20 --duration 12s --out wiped --set'.split(' '),
+    fault,
+  ])
+  await testnet.untilStatus('the kill', (status) => status.validators[3]?.pid === null)
+  rmSync(join(folder, 'generation-1/shard-0/validator-3/data'), { recursive: true })
+  assert.equal((await wiped.ended).code, 1)
+  assert.match(testnet.resultIn('wiped').verdict.reasons.join(), /^Validator 0\/3 does not vote/)
 })
 
 test('accounts without money fail a load and a search, with that cause; a run whose fault hit nobody is invalid', async (context) => {

@@ -38,6 +38,7 @@ export type { Target } from '@shardnet/node/follow'
 export { NonceTracker } from './drivers/shardnet/nonces.ts'
 export { PaymentSource } from './workload/profiles/payments.ts'
 export { renderErrorFiles, renderJunit, renderMarkdownSummary } from './report/ci-files.ts'
+export { addRollCall } from './runs/roll-call.ts'
 export { renderReport } from './report/render-report.ts'
 export { sumBucketIncreases, interpolateQuantile, scrapeMetrics } from './resources/scrape.ts'
 export {

@@ -266,7 +266,7 @@ test('the JSON Schema describes every field of the result', () => {
       ...Object.keys(exampleResult()),
       'simulated',
       'validatorHeights',
-      'stuckValidators',
+      'rollCall',
       'interruption',
       'round',
       'moves',

@@ -7,6 +7,7 @@
 import {
   resolveArrivals,
   resolveCriteria,
+  addRollCall,
   addStreamDelay,
   LoadMeter,
   type LoadProgress,
@@ -196,7 +197,7 @@ async function measure(load: Load, target: LoadTarget, context: RunContext) {
   } as const
   if (search === undefined) announceWarmUp(input.arrivals.schedule, context)
   context.steps.phase('Signing the first transactions')
-  const figures = await (search
+  const measured = await (search
     ? runSearch({
         ...options,
         ...planSearch(search),
@@ -214,6 +215,8 @@ async function measure(load: Load, target: LoadTarget, context: RunContext) {
           common.onProgress(progress)
         },
       }))
+  const awaited = await watch?.listUnfaulted()
+  const figures = awaited ? await addRollCall(measured, awaited, context.signal) : measured
   const events = await watch?.events(figures)
   await meter?.showEnd()
   return { figures: { ...figures, ...regions.result }, events }

@@ -3,7 +3,7 @@
  * supervisor, polls the supervisor's status, and keeps a timeline of it with the code that the
  * operator uses in a cluster.
  */
-import type { LoadFigures, TestnetEvent } from '@shardnet/load-generator'
+import type { LoadFigures, Target, TestnetEvent } from '@shardnet/load-generator'
 import { durationMs } from '@shardnet/load-generator/schema'
 import type { FaultPlan } from '@shardnet/operator/api'
 import {
@@ -26,6 +26,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { validatorNameToId } from '../arguments/typed-validator.ts'
 import { throwIfProblems } from '../process/input-error.ts'
 import { resolveLocalPaths } from '../process/place.ts'
+import { listLoadTargets } from '../testnet/load-network.ts'
 import {
   checkPlannedChanges,
   type PlannedChanges,
@@ -101,6 +102,19 @@ export class RunWatch implements Disposable {
     )
     const scheduled = await scheduleLocalFaults(resolveLocalPaths(), this.#first.name, due)
     for (const [at, index] of indexes.entries()) this.#ids[index] = scheduled[at]?.id ?? ''
+  }
+
+  /** Lists the validators that no fault affects now; none if their supervisor does not answer. */
+  async listUnfaulted(): Promise<readonly Target[]> {
+    try {
+      const { validators, faults } = await this.#readStatus()
+      const active = faults.filter(({ state }) => state === 'active')
+      const held = new Set(active.flatMap(({ targets }) => targets))
+      return listLoadTargets({ validators: validators.filter(({ name }) => !held.has(name)) })
+    } catch (error) {
+      if (error instanceof LocalError) return [] // Told by events().
+      throw error
+    }
   }
 
   /**

@@ -50,7 +50,6 @@ import {
   type LoadRunEnd,
   listReshardingPauses,
 } from './stages.ts'
-import { findStuckValidators } from './stuck.ts'
 import { sumCountsByCode, type Tally } from '../counting/tally.ts'
 import { describeUnseenPeriod } from '../result/unseen-shape.ts'
 import { epochField } from '../workload/api/fields.ts'
@@ -160,7 +159,6 @@ export function assembleFigures(
     blockGaps: stage.blockGaps,
     series,
     ...(end.validatorHeights && { validatorHeights: end.validatorHeights }),
-    ...describeStuckValidators(run),
     events: listStageEpochEvents(stages, readings, series),
     configuration: { ...describeConfiguration(request, stage), ...detectValidatorMode(readings) },
   }
@@ -171,12 +169,6 @@ function describeBreakdown(stage: Stage, index: number, { tally, readings }: Cou
   const entries = tally.stages[index]?.entries.list() ?? []
   const breakdown = breakDownStage(stage, selectStageReadings(readings, index), entries)
   return breakdown && { breakdown }
-}
-
-function describeStuckValidators({ tally, readings, end }: CountedRun) {
-  const lastReadings = selectStageReadings(readings, tally.stages.length - 1)
-  const stuckValidators = findStuckValidators(lastReadings, end.validatorHeights)
-  return stuckValidators && { stuckValidators }
 }
 
 /** Lists the queues of each shard, unless the run's own series is that of its only shard. */

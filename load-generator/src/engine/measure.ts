@@ -26,8 +26,6 @@ export const PAUSE_MS_MAX = 180_000
 /** The number of times that the validators' metrics are read during a run. */
 const READINGS_PER_RUN = 12
 const READ_EVERY_MS_MIN = 2_000
-/** A long run has one more reading this long before its end, to find a validator that hung late. */
-const LATE_READING_MS = 15_000
 
 /** The options of a measurement on any chain. */
 export interface MeasureOptions {
@@ -79,7 +77,7 @@ export async function measureRun(
   options: MeasureOptions,
   { demand, pace: planned, warmUpMs, endMs, onPrepared }: RunPlan,
 ): Promise<Measurement> {
-  const { network, targets, workload, signal } = options
+  const { network, targets, workload, signal, onProgress } = options
   const {
     inFlightMax = IN_FLIGHT_MAX,
     drainMsMax = DRAIN_MS_MAX,
@@ -99,7 +97,6 @@ export async function measureRun(
     onPrepared?.()
     await options.beforeStart?.()
     metrics.start(Math.max(READ_EVERY_MS_MIN, endMs / READINGS_PER_RUN))
-    const onProgress = addLateReading(metrics, endMs, options.onProgress)
     const waits = { drainMsMax, slowDrainMsMax: options.drainMsMax ?? SLOW_DRAIN_MS_MAX }
     const loop = new SendLoop({ driver, clock, tally, pace, ...waits, onProgress, signal })
     const { substitutions, scenario, ...end } = await loop.run(
@@ -111,26 +108,6 @@ export async function measureRun(
   } finally {
     metrics.close()
     await driver.close()
-  }
-}
-
-/**
- * Wraps a run's progress callback so that it also reads the validators' metrics shortly before the
- * end, in a run whose regular readings are too far apart to show a late hang.
- */
-function addLateReading(
-  metrics: MetricsWatch,
-  endMs: number,
-  onProgress: MeasureOptions['onProgress'],
-): MeasureOptions['onProgress'] {
-  if (endMs / READINGS_PER_RUN <= LATE_READING_MS) return onProgress
-  let dueMs = endMs - LATE_READING_MS
-  return (progress) => {
-    if (progress.elapsedMs >= dueMs) {
-      dueMs = Infinity
-      metrics.read()
-    }
-    onProgress?.(progress)
   }
 }
 

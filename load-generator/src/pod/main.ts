@@ -30,8 +30,9 @@ import { readFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { resolveCriteria } from '../analysis/criteria.ts'
-import type { ListTargets } from '../common/network.ts'
+import { type ListTargets, mergeValidatorAddresses } from '../common/network.ts'
 import type { LoadFigures } from '../result/result.ts'
+import { addRollCall } from '../runs/roll-call.ts'
 import {
   type LoadOptions,
   runLoadInGeneratorTeam,
@@ -75,9 +76,13 @@ async function runOnTestnet(
   const options: LoadOptions = { ...host, ...(await readLoadOptions(pod, host.listTargets)) }
   // Only its file tells which kind of transactions a user's profile sends.
   if (profile === 'module' && !isEvmWorkload(options.workload)) await rendezvous.present()
-  if (pod.search !== undefined)
-    return runSearch({ ...buildSearchOptions(options, pod.search), onTrial })
-  return runLoadInGeneratorTeam(options, { share, rendezvous })
+  const figures = await (pod.search === undefined
+    ? runLoadInGeneratorTeam(options, { share, rendezvous })
+    : runSearch({ ...buildSearchOptions(options, pod.search), onTrial }))
+  if (figures === null) return null
+  const { networkId } = figures.resharding?.stages.at(-1) ?? options.network
+  const targets = mergeValidatorAddresses([], options.listTargets?.(networkId))
+  return addRollCall(figures, targets, options.signal)
 }
 
 /**

@@ -39,7 +39,7 @@ import {
 } from './shapes.ts'
 import { Simulated } from './simulated-shape.ts'
 import { SteadyState } from './steady-state-shape.ts'
-import { StuckValidator } from './stuck-shape.ts'
+import { RollCall } from './roll-call-shape.ts'
 import { ScenarioResult } from './scenario-shape.ts'
 import { Unseen } from './unseen-shape.ts'
 import { Verdict } from './verdict-shape.ts'
@@ -267,12 +267,9 @@ export const LoadResult = z.strictObject({
   blockGaps: BlockGaps.optional(),
   series: Series,
   validatorHeights: ValidatorHeights.optional(),
-  stuckValidators: z
-    .array(StuckValidator)
-    .optional()
-    .describe(
-      'The validators that did not answer at the end, or stood still behind their shard, for whatever cause. Absent unless validators’ metrics were read.',
-    ),
+  rollCall: RollCall.optional().describe(
+    'The validators that took no part in their shards after the load, for whatever cause. Set for a supervised testnet.',
+  ),
   events: z.array(RunEvent).describe('The timeline of the run, in the order of the starts.'),
   configuration: Configuration,
   logs: z

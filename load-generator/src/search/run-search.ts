@@ -116,7 +116,6 @@ export async function findKnee(
       if (spoilt !== null) return spoilt
       return {
         ...result,
-        ...carryStuckValidators(run ?? last ?? result, result),
         interrupted: ending.limit === 'interrupted' || run?.interrupted === true,
         elapsedMs: performance.now() - startMs,
         search: summarizeSearch(state, ending, overload),
@@ -143,17 +142,6 @@ export async function findKnee(
     const trial = state.trials.at(-1)
     if (trial?.outcome === 'met') met.set(rate, last)
     if (trial !== undefined) options.onTrial?.(trial, last)
-  }
-}
-
-/** Takes the stuck validators from a search's last run, on the clock of the trial that it shows. */
-function carryStuckValidators({ stuckValidators, startedAt }: LoadFigures, shown: LoadFigures) {
-  if (stuckValidators === undefined) return {}
-  const laterMs = Math.max(0, Date.parse(startedAt) - Date.parse(shown.startedAt))
-  return {
-    stuckValidators: stuckValidators.map((each) => {
-      return { ...each, fromMs: each.fromMs + laterMs, untilMs: each.untilMs + laterMs }
-    }),
   }
 }
 

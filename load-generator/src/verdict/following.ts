@@ -1,31 +1,37 @@
 /**
- * Judges whether all validators of a testnet still follow their shards when the run ends. A shard
- * goes on without f of them, so no figure of the load shows one that hangs, and a process that
- * hangs does not crash.
- *
- * A validator counts if it was stuck (`analysis/stuck.ts`) for longer than a stall, without the
- * times that an event explains. It fails the run only if nothing else could look the same, such as
- * a starved machine. Otherwise the run is undecided.
+ * Judges whether all validators of a testnet take part in their shards after the load, by the roll
+ * call (`runs/roll-call.ts`). That has given each the time to recover, so only what still affects a
+ * validator when the load ends excuses it. It fails the run if nothing else could look the same,
+ * such as a starved machine. Otherwise the run is undecided.
  */
+import { must } from '@shardnet/protocol/primitives'
 import { z } from 'zod'
-import { coveredMs, overlaps, type Span, subtractSpans } from '../common/spans.ts'
+import { formatDuration } from '../common/duration.ts'
 import type { RunEvent } from '../result/event-shape.ts'
-import { formatCount, formatMs } from '../result/number-text.ts'
+import { formatCount } from '../result/number-text.ts'
 import type { LoadFigures } from '../result/result.ts'
-import type { StuckValidator } from '../result/stuck-shape.ts'
-import { RECOVERY_MS, STALL_MS } from './account.ts'
+import type { StuckValidator } from '../result/roll-call-shape.ts'
+import { RECOVERY_MS } from './account.ts'
 import { findIf, type Judgement, truncateSentences } from './finding.ts'
 import type { JudgedRun } from './judged-run.ts'
 
+const WITHIN = `within ${formatDuration(RECOVERY_MS)} of the load’s end`
+
+const STATES: Record<StuckValidator['state'], string> = {
+  silent: `did not answer ${WITHIN}`,
+  behind: `stood still behind its shard, and did not go on ${WITHIN}`,
+  starting: `did not finish its start ${WITHIN}`,
+  joining: `had lost its shard’s state, and did not fetch it ${WITHIN}`,
+  observing: 'does not vote in this epoch, as after the loss of its disk, and so counts as faulty',
+}
+
 /** The reasons for which a validator that does not hang may look stuck. */
 const DOUBTS = {
-  starved: 'the validators were short of processor or disk',
-  joining: 'it may still be fetching its shard’s state',
+  starved: 'the validators were short of processor',
+  joining: 'a large state takes longer',
   disturbed: 'a fault slowed the network, or the testnet was not observed',
   remote: 'its machine, or the network to it, may be the cause',
 } as const
-
-const STARVING: ReadonlySet<string> = new Set(['cpu', 'eventLoop', 'disk'])
 
 const Ids = z.array(z.number()).optional()
 /**
@@ -37,66 +43,60 @@ const StoppingPlan = z.object({
   selector: z.object({ shards: Ids, validators: Ids }).optional(),
 })
 
-/** Whether a run has the evidence for `judgeFollowing`: validators' metrics, and their events. */
+/** Whether a run has the evidence for `judgeFollowing`: a roll call, and the testnet's events. */
 export function hasFollowedValidators({ isSupervised, figures }: JudgedRun): boolean {
-  return isSupervised && figures.stuckValidators !== undefined
+  return isSupervised && figures.rollCall !== undefined
 }
 
-/** Judges the validators that were stuck at the end of a run. */
+/** Judges the validators that took no part in their shards after a load. */
 export function judgeFollowing(run: JudgedRun): Judgement {
-  const { stuckValidators = [], configuration } = run.figures
-  const stuck = stuckValidators
-    // One process answers for all, so a missing answer says nothing of one validator.
-    .filter(({ height }) => height !== null || configuration.mode !== 'dense')
-    .filter((each) => isUnexplained(each, listExplanations(each, run), run.figures))
-    .map((each) => ({ ...each, doubt: findDoubt(each, run) }))
+  const { figures } = run
+  const all = must(figures.rollCall, 'the run has a roll call').stuck
+  const unexcused = all.filter((each) => !isExcused(each, run))
+  const observers = unexcused.filter((each) => isExpectedObserver(each, figures))
+  const stuck = unexcused
+    .filter((each) => !isExpectedObserver(each, figures))
+    .map((each) => ({ ...each, doubt: findDoubt(each, figures) }))
   const hung = stuck.filter(({ doubt }) => doubt === null)
   const doubted = stuck.filter(({ doubt }) => doubt !== null)
-  const unready = listUnreadOutages(run)
-  const word = (texts: readonly string[]) => truncateSentences(texts, 'such validators')
-  const count = Math.max(stuck.length, unready.length)
+  const word = (some: readonly Doubted[]) => () =>
+    truncateSentences(some.map(describeStuck), 'such validators')
   return {
-    expected: `none is stuck for over ${formatMs(STALL_MS)} at the end`,
-    measured: count === 0 ? 'none' : `${formatCount(count)} stuck`,
+    expected: `all answer, follow and vote ${WITHIN}`,
+    measured: stuck.length === 0 ? 'none is stuck' : `${formatCount(stuck.length)} stuck`,
     findings: [
-      ...findIf(hung.length > 0, 'aftermath', 'stuck', () => word(hung.map(describeStuck))),
-      ...findIf(doubted.length > 0, 'undecided', 'maybeStuck', () =>
-        word(doubted.map(describeStuck)),
-      ),
-      ...findIf(unready.length > 0, 'undecided', 'notReady', () =>
-        word(unready.map(({ text, atMs }) => `From ${formatMs(atMs)} to the end, ${text}`)),
-      ),
+      ...findIf(hung.length > 0, 'aftermath', 'stuck', word(hung)),
+      ...findIf(doubted.length > 0, 'undecided', 'maybeStuck', word(doubted)),
+      ...findIf(observers.length > 0, 'note', 'observing', word(observers)),
     ],
   }
 }
 
-function isUnexplained(span: Span, explanations: readonly Span[], figures: LoadFigures): boolean {
-  // Readings go on after the run, of whose events nothing is known.
-  const after = { fromMs: figures.elapsedMs, untilMs: Infinity }
-  return coveredMs(subtractSpans([span], [...explanations, after])) > STALL_MS
-}
-
-/** Extends the span of an event by the time that a validator has to recover from it. */
-function addRecoveryTime({ atMs, untilMs = atMs }: Pick<RunEvent, 'atMs' | 'untilMs'>): Span {
-  return { fromMs: atMs, untilMs: untilMs + RECOVERY_MS }
-}
-
-/** Lists the times in which a validator is not expected to follow its shard. */
-function listExplanations({ name, shard }: StuckValidator, run: JudgedRun): readonly Span[] {
-  const { figures, excuses } = run
-  const own = figures.events.filter((event) => mayHaveHit(event, name))
+/** Whether something keeps a validator from following its shard when the load ends. */
+function isExcused({ name, shard }: StuckValidator, { figures, excuses }: JudgedRun): boolean {
+  const { events, elapsedMs, resharding, chain } = figures
+  // A crash and a deviation have their own criteria.
+  if (events.some(({ kind, deviation }) => kind === 'restart' || deviation === true)) return true
+  // A load without stages knows only the network that was resharded.
+  if (resharding === null && events.some(({ kind }) => kind === 'pause')) return true
+  if (events.some(({ kind, atMs }) => kind === 'edit' && atMs + RECOVERY_MS > elapsedMs))
+    return true
+  if (listLasting(figures).some((event) => mayHaveStopped(event, name))) return true
   // A chain's place in the load says nothing about its shard.
-  const outages = excuses
-    .filter((each) => each.shard === null || each.shard === shard || figures.chain !== undefined)
-    .map(({ fromMs, healedMs }) => ({ atMs: fromMs, untilMs: healedMs }))
-  return [
-    ...[...own, ...outages, ...listMoves(name, figures)].map(addRecoveryTime),
-    ...listUpheavals(figures),
-  ]
+  return excuses
+    .filter((each) => each.shard === null || each.shard === shard || chain !== undefined)
+    .some(({ healedMs }) => healedMs >= elapsedMs)
 }
 
-function mayHaveHit({ kind, stopped, plan }: RunEvent, name: string): boolean {
-  if (kind === 'edit' || stopped?.includes(name) === true) return true
+/** Lists the events that had not ended when the load did. An outage is an effect, not a cause. */
+function listLasting({ events, elapsedMs }: LoadFigures): readonly RunEvent[] {
+  return events.filter(
+    ({ kind, atMs, untilMs = atMs }) => kind !== 'outage' && untilMs >= elapsedMs,
+  )
+}
+
+function mayHaveStopped({ stopped, plan }: RunEvent, name: string): boolean {
+  if (stopped !== undefined) return stopped.includes(name)
   const stopping = StoppingPlan.safeParse(plan).data
   if (stopping === undefined) return false
   const [shard = 0, validator = 0] = name.split('/').map(Number)
@@ -104,66 +104,34 @@ function mayHaveHit({ kind, stopped, plan }: RunEvent, name: string): boolean {
   return shards.includes(shard) && validators.includes(validator)
 }
 
-/** Lists when a validator got a seat in another shard. */
-function listMoves(name: string, { committees = [] }: LoadFigures) {
-  const seats = committees.filter(({ members }) => members.includes(name))
-  const home = Number(name.split('/')[0])
-  return seats.filter(({ shard }, at) => shard !== (seats[at - 1]?.shard ?? home))
-}
-
 /**
- * Lists the times after which a validator's silence says nothing. A crash and a deviation have
- * their own criteria, and a load without stages goes on reading the network that was resharded.
+ * Whether a validator that does not vote is not to blame. It loses its vote only as it starts, so
+ * without a fault it had none before the load. An eviction may take its disk.
  */
-function listUpheavals({ events, resharding }: LoadFigures): readonly Span[] {
-  return events
-    .filter(
-      ({ kind, deviation }) =>
-        kind === 'restart' || deviation === true || (kind === 'pause' && resharding === null),
-    )
-    .map(({ atMs }) => ({ fromMs: atMs, untilMs: Infinity }))
+function isExpectedObserver({ name, state }: StuckValidator, { events }: LoadFigures): boolean {
+  const stops = events.filter((event) => mayHaveStopped(event, name))
+  const wasEvicted = stops.some(({ kind }) => kind === 'eviction')
+  return state === 'observing' && (stops.length === 0 || wasEvicted)
 }
 
-function findDoubt(stuck: StuckValidator, run: JudgedRun): keyof typeof DOUBTS | null {
-  const { events, search } = run.figures
-  const { bottleneck, resources } = run.stages.at(-1) ?? run.figures
-  const isFull = bottleneck.loads.some(
-    ({ kind, load, limit }) => STARVING.has(kind) && (load ?? 0) >= limit,
-  )
-  const isDisturbed = events
-    .filter((event) => event.kind === 'gap' || isSlowingFault(event))
-    .some((event) => overlaps(addRecoveryTime(event), stuck))
-  // A search ends with an overload, of which it keeps no resource use.
-  if (isFull || search !== null) return 'starved'
-  if (stuck.height === 0) return 'joining'
-  if (isDisturbed) return 'disturbed'
-  if (stuck.height === null && (resources?.machineCpuSeconds ?? null) === null) return 'remote'
+function findDoubt({ state }: StuckValidator, figures: LoadFigures): keyof typeof DOUBTS | null {
+  const isRemote = (figures.resources?.machineCpuSeconds ?? null) === null
+  if (state === 'observing') return null
+  if (figures.rollCall?.isStarved === true) return 'starved'
+  if (state === 'joining') return 'joining'
+  if (listLasting(figures).some(isDisturbance)) return 'disturbed'
+  if (state === 'silent' && isRemote) return 'remote'
   return null
 }
 
-function isSlowingFault({ kind, stopped, plan }: RunEvent): boolean {
+function isDisturbance({ kind, stopped, plan }: RunEvent): boolean {
+  if (kind === 'gap') return true
   return kind === 'fault' && stopped === undefined && !StoppingPlan.safeParse(plan).success
 }
 
-/** Where only a sample of validators is read, lists the pods that were not ready to the end. */
-function listUnreadOutages({ figures }: JudgedRun): readonly RunEvent[] {
-  const { breakdown, events, elapsedMs, committees = [] } = figures
-  if (breakdown === undefined || breakdown.validatorsRead >= breakdown.validatorsInAll) return []
-  const causes = events.filter(({ kind }) => ['fault', 'eviction', 'edit', 'pause'].includes(kind))
-  const explanations = [...causes, ...committees].map(addRecoveryTime)
-  return events.filter(
-    ({ kind, atMs, untilMs = atMs }) =>
-      kind === 'outage' &&
-      untilMs >= elapsedMs &&
-      isUnexplained({ fromMs: atMs, untilMs }, explanations, figures),
-  )
-}
+type Doubted = StuckValidator & { readonly doubt?: keyof typeof DOUBTS | null }
 
-function describeStuck(stuck: StuckValidator & { doubt: keyof typeof DOUBTS | null }): string {
-  const { name, height, fromMs, doubt } = stuck
-  const state = height === null ? 'no longer answered' : `stayed at block ${height}`
-  const what = `Validator ${name} ${state}, and was not seen to follow its shard from ${formatMs(fromMs)} to the end`
-  return doubt === null
-    ? `${what}. No fault explains that`
-    : `${what}. The run cannot tell whether it hangs: ${DOUBTS[doubt]}`
+function describeStuck({ name, state, doubt }: Doubted): string {
+  const what = `Validator ${name} ${STATES[state]}`
+  return doubt ? `${what}. The run cannot tell whether it hangs: ${DOUBTS[doubt]}` : what
 }

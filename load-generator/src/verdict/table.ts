@@ -84,7 +84,7 @@ export const CRITERIA: readonly Criterion[] = [
   {
     name: 'following',
     label: 'Validators follow their shards',
-    rule: 'No validator of a testnet ends the run silent, or stuck behind its shard, for over 10 s without a cause.',
+    rule: 'Within 30 s of the load, each validator of a testnet answers, follows its shard and votes, unless a fault still holds it.',
     applies: hasFollowedValidators,
     judge: judgeFollowing,
   },

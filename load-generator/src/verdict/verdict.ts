@@ -62,14 +62,17 @@ export function judgeRun(
 
 /**
  * Converts an event to the run's time line and clips it to the run; empty if it lies outside. A
- * crash or a deviation counts whatever its time is.
+ * crash or a deviation counts whatever its time is, and an event during the roll call counts as
+ * one at the end if it may explain a stuck validator.
  */
 function toRunEvents(event: TestnetEvent, figures: LoadFigures): RunEvent[] {
   const { kind, text, from, until, deviation, unplanned, plan, fault, stopped, process } = event
-  const { elapsedMs } = figures
+  const { elapsedMs, rollCall } = figures
   const fromMs = toRunMs(figures, Date.parse(from))
   const endMs = until === undefined ? elapsedMs : toRunMs(figures, Date.parse(until), 'last')
-  if ((fromMs > elapsedMs || endMs < 0) && !deviation && kind !== 'restart') return []
+  const lastMs = rollCall?.stuck.length ? toRunMs(figures, Date.parse(rollCall.endedAt)) : 0
+  const isOutside = fromMs > Math.max(elapsedMs, lastMs) || endMs < 0
+  if (isOutside && !deviation && kind !== 'restart') return []
   const atMs = Math.min(elapsedMs, Math.max(0, fromMs))
   const untilMs = Math.min(elapsedMs, endMs)
   const flags = { ...(deviation && { deviation }), ...(unplanned && { unplanned }) }

@@ -27,7 +27,8 @@ export function findFailureTime({ name, id }: Named, { events, validatorHeights 
 
 /**
  * Orders validators by how likely their logs explain a run: those that crashed or are stuck, the
- * earliest first, then the slow part, then those that were stopped, and then the others.
+ * earliest first, then the slow part and those that missed the roll call, then those that were
+ * stopped, and then the others.
  */
 export function sortBySuspicion<Validator extends Named>(
   validators: readonly Validator[],
@@ -36,6 +37,7 @@ export function sortBySuspicion<Validator extends Named>(
   const standout = result.breakdown?.standout
   const stopped = new Set(result.events.flatMap((event) => event.stopped ?? []))
   const rank = ({ id }: Named): number => {
+    if (result.rollCall?.stuck.some(({ name }) => name === id) === true) return 0
     if (standout?.kind === 'validator' && standout.name === id) return 0
     if (standout?.kind === 'shard' && id.startsWith(`${standout.shard}/`)) return 0
     return stopped.has(id) ? 1 : 2

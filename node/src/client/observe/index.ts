@@ -8,6 +8,7 @@ export {
   judgeTestnet,
   type LinkProblem,
   type Member,
+  measureCpuStarvation,
   sortProblemsBySpecificity,
   findHighestReachedByAThird,
   type ShardObservation,
