@@ -62,7 +62,7 @@ import {
   checkLoadReshardings,
 } from './load-input.ts'
 import type { PriceFlags } from './price-flags.ts'
-import { checkNothingWithheld, notePrivateTexts } from './private-texts.ts'
+import { checkNothingWithheld, commandMasks } from './private-texts.ts'
 import { checkProgramRun } from './program-input.ts'
 import { checkRerunTexts, findRerunManifest, readRerunDocuments } from './rerun-folder.ts'
 import { resolveNameFlag } from './testnet-name.ts'
@@ -124,7 +124,7 @@ export function readRunDocuments(
   // A profile would take a placeholder for its option.
   const withheld = loadTest && testnet ? checkRerunTexts({ testnet, loadTest }) : []
   if (withheld.length > 0) throw new InputError([...problems, ...withheld])
-  notePrivateTexts([testnet, loadTest])
+  commandMasks.add([testnet, loadTest])
   if (loadTest && testnet) loadTest = addRandomFaults(loadTest, testnet, flags, problems)
   if (testnet?.spec.program !== undefined && loadTest !== null) {
     const others = (['simulate', 'mode', 'listen'] as const).filter((name) => flags[name])
@@ -307,7 +307,7 @@ export function applyLoadFlags(
     )
   if (loadTest !== null) problems.push(...checkNothingWithheld([loadTest]))
   if (problems.length > 0 || loadTest === null) throw new InputError(problems)
-  notePrivateTexts([loadTest])
+  commandMasks.add([loadTest])
   return loadTest
 }
 

@@ -1,61 +1,35 @@
 /**
- * Keeps the texts that may hold a secret out of a run's folder. They are known by their fields and
- * not by their look: a program's scripts and variables, a workload's options, and the annotations
- * of pods. A repetition takes each from the manifest that the run had it from, if its digest still
+ * Keeps the texts that may hold a secret (`operator/src/api/private-texts.ts`) out of a run's
+ * folder. A repetition takes each from the manifest that the run had it from, if its digest still
  * matches, and asks for the others. `rerun-folder.ts` calls this, and so do the commands that
- * record their command line. `../results/masks.ts` hides the texts in what the user's code prints.
+ * record their command line.
  */
-import { isPublicOption, isWithheld, WITHHELD, withholdText } from '@shardnet/load-generator/schema'
-import type { RunDocuments } from '@shardnet/operator/api'
+import { isWithheld, WITHHELD, withholdText } from '@shardnet/load-generator/schema'
+import {
+  listPrivateTexts,
+  type PrivateTexts,
+  type ReplaceText,
+  replaceTexts,
+  type RunDocuments,
+} from '@shardnet/operator/api'
+import { listMaskedParts, Masks } from '@shardnet/operator/logs'
 import { formatFlagProblem } from '../process/input-error.ts'
-import { addMasks, listMaskedParts, maskText } from '../results/masks.ts'
-import { type Field, parseSettings } from './fields.ts'
+import { parseSettings } from './fields.ts'
 
-const PRIVATE =
-  /^(?:program\.(?:setup|start|check)$|program\.(?:upgrades\[\d+\]\.)?env\.|podMetadata\.annotations\.)/
-const OPTION = 'workload.options.'
+/**
+ * The masks of this command. It adds its documents as it reads them, and every log, result and
+ * error passes through them on its way into a run's folder.
+ */
+export const commandMasks = new Masks()
 
-/** The private texts of some documents, by the paths that `--set` takes. */
-export type PrivateTexts = ReadonlyMap<string, string>
-
-type Replace = (text: string, path: string) => string
-
-/** Copies the value at a path below `spec`, and replaces each private text in it. */
-function replaceTexts<Value>(value: Value, replace: Replace, keys: Field['keys'] = []): Value {
-  const enter = (child: unknown, key: string | number) =>
-    replaceTexts(child, replace, [...keys, key])
-  if (Array.isArray(value)) return value.map(enter) as Value
-  if (typeof value === 'object' && value !== null)
-    return Object.fromEntries(
-      Object.entries(value).map(([key, child]) => [key, enter(child, key)]),
-    ) as Value
-  if (typeof value !== 'string' || value === '') return value
-  const path = keys
-    .map((key) => (typeof key === 'number' ? `[${key}]` : `.${key}`))
-    .join('')
-    .slice(1)
-  const isPrivate = path.startsWith(OPTION) ? !isPublicOption(value) : PRIVATE.test(path)
-  return isPrivate ? (replace(value, path) as Value) : value
-}
-
-function replaceInDocuments({ testnet, loadTest }: RunDocuments, replace: Replace): RunDocuments {
+function replaceInDocuments(
+  { testnet, loadTest }: RunDocuments,
+  replace: ReplaceText,
+): RunDocuments {
   return {
     testnet: { ...testnet, spec: replaceTexts(testnet.spec, replace) },
     loadTest: { ...loadTest, spec: replaceTexts(loadTest.spec, replace) },
   }
-}
-
-/** Lists the private texts of documents. */
-export function listPrivateTexts(documents: readonly { readonly spec: unknown }[]): PrivateTexts {
-  const texts = new Map<string, string>()
-  for (const { spec } of documents)
-    replaceTexts(spec, (text, path) => texts.getOrInsert(path, text))
-  return texts
-}
-
-/** Has the private texts of documents masked in all logs, results and errors of this command. */
-export function notePrivateTexts(documents: readonly ({ readonly spec: unknown } | null)[]): void {
-  addMasks(listPrivateTexts(documents.filter((each) => each !== null)))
 }
 
 /** Replaces the private texts by placeholders. Only those that a manifest has get a digest. */
@@ -121,8 +95,10 @@ export function withholdSettings(words: readonly string[], set: readonly string[
  * options or annotations, which may have been refused before they were noted.
  */
 export function withholdQuotes(error: string): string {
-  return maskText(error).replaceAll(
-    /(\b(?:env|upgrades|options|annotations)\b\S*: expected .*?), got .*/g,
-    `$1, got ${WITHHELD}`,
-  )
+  return commandMasks
+    .maskText(error)
+    .replaceAll(
+      /(\b(?:env|upgrades|options|annotations)\b\S*: expected .*?), got .*/g,
+      `$1, got ${WITHHELD}`,
+    )
 }

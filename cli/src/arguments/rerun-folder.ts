@@ -6,6 +6,8 @@
 import type { LoadResult } from '@shardnet/load-generator'
 import { isPlacementFile, WITHHELD } from '@shardnet/load-generator/schema'
 import {
+  listPrivateTexts,
+  type PrivateTexts,
   DocumentError,
   type FindKeptTestnet,
   kubectlTags,
@@ -29,13 +31,7 @@ import {
 } from '../results/report-files.ts'
 import { planRerun } from '../results/rerun-plan.ts'
 import { readLoadInput } from './load-input.ts'
-import {
-  checkNothingWithheld,
-  listPrivateTexts,
-  type PrivateTexts,
-  restoreTexts,
-  withholdTexts,
-} from './private-texts.ts'
+import { checkNothingWithheld, restoreTexts, withholdTexts } from './private-texts.ts'
 import { readFileArgument } from './typed-file.ts'
 
 /** The annotation that says how the validators ran: `simulated`, `dense` or `processes`. */

@@ -50,7 +50,6 @@ import {
   packLoadInput,
 } from '../arguments/load-input.ts'
 import { writeJson } from '../arguments/output.ts'
-import { notePrivateTexts } from '../arguments/private-texts.ts'
 import { resolveTestnetName } from '../arguments/testnet-name.ts'
 import { parseValidatorName } from '../arguments/typed-validator.ts'
 import { NoResultError } from '../process/error-report.ts'
@@ -58,7 +57,6 @@ import { exitCode } from '../process/exit-code.ts'
 import { formatFlagProblem, InputError, throwIfProblems } from '../process/input-error.ts'
 import { isInterruption } from '../process/interrupt.ts'
 import { resolveLocalPaths } from '../process/place.ts'
-import { maskResult } from '../results/masks.ts'
 import { formatTestnetSize } from '../view/resharding-text.ts'
 import { wrapSentences } from '../view/wrap.ts'
 import type { FaultRow, PersistentBackend, Launch, Load, Logs, Run, RunContext } from './backend.ts'
@@ -325,7 +323,7 @@ export class ClusterBackend implements PersistentBackend {
     const reports = []
     for (const { name, bytes } of await this.#storedResults(names)) {
       try {
-        reports.push({ name, bytes, result: await this.#readResult(name) })
+        reports.push({ name, bytes, result: await readResult(this.#cluster, name) })
       } catch (error) {
         if (!(error instanceof ClusterError)) throw error
         reports.push({ name, bytes, result: null, problem: error.message })
@@ -336,7 +334,7 @@ export class ClusterBackend implements PersistentBackend {
 
   async report(typed?: string) {
     const found = await findStoredLoadResult(this.#cluster, typed)
-    if ('name' in found) return { result: await this.#readResult(found.name), page: null }
+    if ('name' in found) return { result: await readResult(this.#cluster, found.name), page: null }
     if (found.isKnown) throw new NoResultError(found.problem, exitCode.platformFailed)
     throw new InputError([formatFlagProblem('REPORT', 'a LoadTest or a result', found.problem)])
   }
@@ -362,14 +360,6 @@ export class ClusterBackend implements PersistentBackend {
       await removeResult(this.#cluster, each)
       yield `Removed ${each.name}.\n`
     }
-  }
-
-  /** Reads a stored result. That of a program is masked, if its Testnet can still be read. */
-  async #readResult(name: string): Promise<LoadResult> {
-    const result = await readResult(this.#cluster, name)
-    if (result.chain?.program === undefined) return result
-    notePrivateTexts([await this.document(result.name).catch(() => null)])
-    return maskResult(result)
   }
 
   /**

@@ -23,7 +23,7 @@ import {
   readsOwnFolder,
   setOtherResultAside,
 } from '../results/earlier-outputs.ts'
-import { maskResult } from '../results/masks.ts'
+import { commandMasks } from '../arguments/private-texts.ts'
 import { openRunView } from '../view/run-view.ts'
 import { formatResultSummary } from '../view/summary.ts'
 import type { Backend, Load, Run, RunContext, TestnetData } from './backend.ts'
@@ -76,7 +76,7 @@ export async function runLoadWithDiagnosis(
   folder: string,
   context: RunContext,
 ): Promise<LoadResult> {
-  const result = maskResult(await backend.load(load, context))
+  const result = commandMasks.maskResult(await backend.load(load, context))
   return saveFailureLogs(backend, { load, folder, result }, context)
 }
 

@@ -7,8 +7,8 @@ import {
   sortBySuspicion,
 } from '@shardnet/operator/logs'
 import { LOG_MARK } from '@shardnet/operator/program'
+import { commandMasks } from '../arguments/private-texts.ts'
 import { validatorNameToId } from '../arguments/typed-validator.ts'
-import { maskText } from '../results/masks.ts'
 import { writeLogFile } from '../results/report-files.ts'
 import type { Backend, Load, Logs, RunContext } from './backend.ts'
 
@@ -63,7 +63,7 @@ async function copyLogs({ sources }: Logs, result: LoadResult, folder: string) {
   for (const { name, id, open } of sortBySuspicion(all, result).slice(0, LOGS_MAX)) {
     const troubleMs = findFailureTime({ name, id }, result)
     const lines = [`${LOG_MARK}the last lines of ${name}`, ...(await open(LINES_MAX)())]
-    const file = await writeLogFile(folder, name, maskText(`${lines.join('\n')}\n`))
+    const file = await writeLogFile(folder, name, commandMasks.maskText(`${lines.join('\n')}\n`))
     if (troubleMs === Infinity) continue
     const sinceMs = Date.parse(result.startedAt) + troubleMs - MARGIN_MS
     const last = lines.findLastIndex(

@@ -1,14 +1,14 @@
 /**
  * The logs of a program's scripts on this machine. The scripts write to a folder of their own, and
- * this copies their lines into the run's folder, with the private texts masked
- * (`../results/masks.ts`). So that folder has none at any moment, also after a kill. The verdict
- * quotes the copies, whose offsets are those of the originals.
+ * this copies their lines into the run's folder, with the private texts masked. So that folder has
+ * none at any moment, also after a kill. The verdict quotes the copies, whose offsets are those of
+ * the originals.
  */
 import { removeScriptsFolder } from '@shardnet/operator/local'
 import { readFileRange } from '@shardnet/node/rotating-log'
 import { closeSync, mkdirSync, openSync, readdirSync, statSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
-import { maskBytes } from '../results/masks.ts'
+import { commandMasks } from '../arguments/private-texts.ts'
 
 const COPY_EVERY_MS = 250
 /** The most bytes that are read at once. A longer line is copied in parts. */
@@ -71,7 +71,7 @@ export class ScriptLogs {
       const isLast = hasEnded || bytes.length === READ_BYTES_MAX
       const length = bytes.lastIndexOf(NEWLINE) + 1 || (isLast ? bytes.length : 0)
       if (length === 0) return
-      const masked = maskBytes(bytes.subarray(0, length))
+      const masked = commandMasks.maskBytes(bytes.subarray(0, length))
       const copy = openSync(join(this.#copies, file), from === 0 ? 'w' : 'r+')
       try {
         for (let done = 0; done < length;)

@@ -44,7 +44,7 @@ import {
 } from '../arguments/load-input.ts'
 import { checkOutputPaths, writeJson } from '../arguments/output.ts'
 import { parsePrices } from '../arguments/price-flags.ts'
-import { notePrivateTexts, withholdSettings } from '../arguments/private-texts.ts'
+import { commandMasks, withholdSettings } from '../arguments/private-texts.ts'
 import { resolveFileOrTestnet, resolveTestnetName } from '../arguments/testnet-name.ts'
 import { readFileArgument } from '../arguments/typed-file.ts'
 import type { Load, PersistentBackend, RunContext } from '../backends/backend.ts'
@@ -139,7 +139,7 @@ async function readLoadedDocuments(backend: PersistentBackend, loadTest: LoadTes
   const found = await Promise.all([backend.document(name), backend.network(name)]).catch(() => [])
   const [testnet, network] = found
   if (!testnet || !network) return undefined
-  notePrivateTexts([testnet])
+  commandMasks.add([testnet])
   const isInherited = 'generation' in network && network.generation !== 1
   const note = 'Its accounts may differ, since the testnet had been resharded before this run.'
   return { testnet, loadTest, file, notes: isInherited ? [note] : [] }

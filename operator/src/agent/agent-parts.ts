@@ -1,3 +1,4 @@
+import type { Masks } from '../logs/masks.ts'
 import type { History } from './disk.ts'
 import type { PeerLinks } from './peer-links.ts'
 import type { ValidatorPlace } from './place.ts'
@@ -15,6 +16,8 @@ export interface AgentParts {
   readonly agents: readonly Tunnels[]
   /** The hosts that have reached a peer port of the program around the agent. */
   readonly bypasses: Set<string>
+  /** The masks for all output of scripts that leaves the pod, other than through its log. */
+  readonly masks: Masks
   readonly startedMs: number
   progress: Progress
 }

@@ -14,7 +14,7 @@ const CUT_MS_MAX = 60_000
 
 /** Creates the methods of a validator's agent. */
 export function createControlMethods(parts: AgentParts) {
-  const { place, history, links, supervisor, bypasses } = parts
+  const { place, history, links, supervisor, bypasses, masks } = parts
   const { log } = supervisor
   let cutTimer: NodeJS.Timeout | undefined
   return {
@@ -36,8 +36,10 @@ export function createControlMethods(parts: AgentParts) {
     }),
 
     /** Stops the script, if it still runs, and starts it with further variables. */
-    upgrade: ({ env }: { readonly env: Readonly<Record<string, string>> | undefined }) =>
-      supervisor.script.upgrade(env),
+    upgrade({ env }: { readonly env: Readonly<Record<string, string>> | undefined }) {
+      masks.add([{ spec: { program: { env } } }])
+      return supervisor.script.upgrade(env)
+    },
 
     /** Cuts the validator's links for at most a minute, or restores them. */
     cut({ isCut }: { readonly isCut: boolean }): void {
@@ -52,14 +54,13 @@ export function createControlMethods(parts: AgentParts) {
     /** Runs `spec.program.check` with the URLs of all validators. */
     check: () => runCheck(parts),
 
-    /** Reads at most 4 MiB of the log. `from` is later than asked if that part was dropped. */
-    readLog({ from: asked, until }: { readonly from: number; readonly until?: number }) {
+    /** Reads at most 4 MiB of the log, masked. `from` is later than asked if that was dropped. */
+    readLog({ from: asked }: { readonly from: number }) {
       const from = Math.max(asked, log.read(asked, asked).from)
-      const { bytes } = log.read(
-        from,
-        Math.min(until ?? log.bytes, log.bytes, from + READ_BYTES_MAX),
-      )
-      return { from, base64: bytes.toBase64() }
+      const { bytes } = log.read(from, Math.min(log.bytes, from + READ_BYTES_MAX))
+      // A part that ends within a line may end in half of a private text.
+      const length = bytes.lastIndexOf('\n') + 1 || bytes.length
+      return { from, base64: masks.maskBytes(bytes.subarray(0, length)).toBase64() }
     },
 
     /** Returns the funder's private key and the file of signed transactions, if there are any. */
@@ -73,7 +74,7 @@ export function createControlMethods(parts: AgentParts) {
 /** The methods that an agent serves to a load's pod. */
 export type ControlMethods = ReturnType<typeof createControlMethods>
 
-async function runCheck({ place, agents }: AgentParts) {
+async function runCheck({ place, agents, masks }: AgentParts) {
   const { check } = place.config.program
   if (check === undefined) throw new RangeError('its pod has no spec.program.check')
   const key = loadKey(place)
@@ -82,7 +83,8 @@ async function runCheck({ place, agents }: AgentParts) {
     const ports = await Promise.all(clients.map((each) => each.forwardRpc(place.loopback)))
     const ENDPOINTS = ports.map((port) => `http://${place.loopback}:${port}`).join(' ')
     const log = join(resolveDataPaths(place).own, 'check.log')
-    return await runOneScript('check', buildScript(place, check, log, { ENDPOINTS }))
+    const ended = await runOneScript('check', buildScript(place, check, log, { ENDPOINTS }))
+    return { ...ended, log: masks.maskText(ended.log) }
   } finally {
     for (const client of clients) client.close()
   }

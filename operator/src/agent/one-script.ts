@@ -2,6 +2,7 @@ import { formatExitStatus } from '@shardnet/load-generator/schema'
 import { accessSync, constants, rmSync, statSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { IMAGE_UNFIT_EXIT_CODE } from '../api/agent-config.ts'
+import type { Masks } from '../logs/masks.ts'
 import { appendLogMark, LOG_MARK } from '../program/log-mark.ts'
 import { type Script, ScriptRunner } from '../program/script-runner.ts'
 import { AgentError } from './agent-error.ts'
@@ -53,19 +54,24 @@ export async function runOneScript(name: string, script: Script): Promise<Script
   return { end, log }
 }
 
-/** Returns the last lines that a script has printed, as one short line. */
-export function quoteOutput(log: string): string {
+/** Returns the last lines that a script has printed, masked and as one short line. */
+export function quoteOutput(log: string, masks: Masks): string {
   const lines = log.split('\n').filter((line) => line.trim() !== '' && !line.startsWith(LOG_MARK))
   const text = lines
     .slice(-3)
+    .map(masks.maskText)
     .join(' | ')
     .replaceAll(/\p{C}+/gu, ' ')
   return text.length > QUOTED_CHARACTERS_MAX ? `…${text.slice(-QUOTED_CHARACTERS_MAX)}` : text
 }
 
 /** The error for a script that has ended before the testnet could begin. */
-export function buildScriptError(name: 'setup' | 'start', { end, log }: ScriptEnd): AgentError {
-  const output = quoteOutput(log)
+export function buildScriptError(
+  name: 'setup' | 'start',
+  { end, log }: ScriptEnd,
+  masks: Masks,
+): AgentError {
+  const output = quoteOutput(log, masks)
   const said = output === '' ? 'no output' : `"${output}"`
   const message = `spec.program.${name} ended with ${formatExitStatus(end)} and ${said}. ${CONFINEMENT}`
   const isUnfit = end === NOT_RUN.forbidden || end === NOT_RUN.missing

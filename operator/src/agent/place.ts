@@ -2,6 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { AGENT_VARIABLE, type AgentConfig, POD_IP_VARIABLE } from '../api/agent-config.ts'
+import { Masks } from '../logs/masks.ts'
 import { SHARD_SECRET_KEYS } from '../objects/shard-secret.ts'
 import type { Script } from '../program/script-runner.ts'
 import type { TunnelKey } from './tunnel.ts'
@@ -39,6 +40,8 @@ export function resolveDataPaths({ data }: Pick<Place, 'data'>) {
     files,
     net: join(files, 'net'),
     funder: join(files, 'funder.json'),
+    /** The script and variables of the setup, which the validators' agents have to mask. */
+    setup: join(files, 'setup.json'),
     own,
     history: join(own, 'history.json'),
     holds: join(own, 'holds.json'),
@@ -59,6 +62,13 @@ export function loadKey({ keys, config: { generation } }: Place): TunnelKey {
 export function loadFunder(place: Place): Funder | undefined {
   const text = readTextIfThere(resolveDataPaths(place).funder)
   return text === undefined ? undefined : (JSON.parse(text) as Funder)
+}
+
+/** Creates the masks for an agent's own scripts and variables, and for those of the setup. */
+export function loadMasks(place: Place): Masks {
+  const { script: start, check, env } = place.config.program
+  const setup: unknown = JSON.parse(readTextIfThere(resolveDataPaths(place).setup) ?? '{}')
+  return new Masks([{ start, check, env }, setup].map((program) => ({ spec: { program } })))
 }
 
 /** Builds a script that runs in the image's working directory, with the image's variables. */

@@ -19,7 +19,7 @@ import { createHttpServer } from './http-server.ts'
 import { buildScriptError } from './one-script.ts'
 import { followAgentAddresses } from './peer-addresses.ts'
 import { PeerLinks } from './peer-links.ts'
-import { loadKey, resolveDataPaths, type ValidatorPlace } from './place.ts'
+import { loadKey, loadMasks, resolveDataPaths, type ValidatorPlace } from './place.ts'
 import { advanceProgress, beginProgress, type Probed } from './progress.ts'
 import { Supervisor } from './supervisor.ts'
 import { createTunnelServer } from './tunnel.ts'
@@ -50,6 +50,8 @@ export async function runAgent(place: ValidatorPlace, host: AgentHost): Promise<
   const findAddress = await followAgentAddresses({ ...config, bookFolder })
   const key = loadKey(place)
   const supervisor = new Supervisor(place, history, holds)
+  const masks = loadMasks(place)
+  masks.add([{ spec: { program: history.upgraded } }])
   const parts: AgentParts = {
     place,
     history,
@@ -60,6 +62,7 @@ export async function runAgent(place: ValidatorPlace, host: AgentHost): Promise<
       (_, validator) => new Tunnels(key, validator, () => findAddress(validator)),
     ),
     bypasses: new Set(),
+    masks,
     startedMs: Date.now(),
     progress: beginProgress(history.makesEmptyBlocks, Date.now()),
   }
@@ -145,14 +148,14 @@ function followLog({ supervisor: { log } }: AgentParts, print: AgentHost['print'
  * @throws {AgentError} if the script has ended before the validator was ever ready. The pod's
  * restarts then show that it cannot start.
  */
-function watch({ place, history, supervisor, bypasses }: AgentParts): void {
+function watch({ place, history, supervisor, bypasses, masks }: AgentParts): void {
   supervisor.sample()
   const { peers } = computeProgramPorts(place.config.program, place.validator)
   // On the pod's address, the agent's own ports may have the numbers of the program's.
   const ports = peers.filter((port) => !Object.values<number>(PORTS).includes(port))
   for (const address of findBypasses(ports)) bypasses.add(address)
   const crash = history.hasBeenReady ? null : supervisor.findCrash()
-  if (crash !== null) throw buildScriptError('start', crash)
+  if (crash !== null) throw buildScriptError('start', crash, masks)
 }
 
 /** Returns a function that asks the program's node for its progress, and records that. */
@@ -169,7 +172,7 @@ async function createProbe(parts: AgentParts): Promise<() => Promise<void>> {
   }
   return async () => {
     const probed = await ask().catch((error: unknown) => {
-      return { silence: `no answer at port ${rpc}: ${errorMessage(error)}` }
+      return { silence: `no answer at port ${rpc}: ${parts.masks.maskText(errorMessage(error))}` }
     })
     parts.progress = advanceProgress(parts.progress, probed, Date.now())
     const { notReady, makesEmptyBlocks } = parts.progress

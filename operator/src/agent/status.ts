@@ -15,12 +15,12 @@ const STOPPED = {
 }
 
 /** Says why a validator is not ready; null if it is. */
-export function explainNotReady({ supervisor, progress }: AgentParts): string | null {
+export function explainNotReady({ supervisor, progress, masks }: AgentParts): string | null {
   const { wanted } = supervisor
   if (wanted !== 'run') return STOPPED[wanted]
   const crash = supervisor.findCrash()
   if (crash === null) return progress.notReady
-  return `its script ended with ${formatExitStatus(crash.end)}: ${quoteOutput(crash.log)}`
+  return `its script ended with ${formatExitStatus(crash.end)}: ${quoteOutput(crash.log, masks)}`
 }
 
 export function buildStatus(parts: AgentParts, unreachable: Answer['unreachable']): Answer {

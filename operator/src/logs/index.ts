@@ -2,4 +2,5 @@
 export * from './log-lines.ts'
 export { findFailureLogLines, type LogPart, LOGS_FOLDER } from './log-quotes.ts'
 export { LogTail } from './log-tail.ts'
+export { listMaskedParts, Masks } from './masks.ts'
 export { findFailureTime, sortBySuspicion } from './suspects.ts'

@@ -105,6 +105,8 @@ function buildAgentContainer(command: 'run' | 'setup', image: string, config: Ag
     command: NODE,
     args: [`${RUNTIME}/app/${IMAGE_PROGRAMS.agent[0]}`, command],
     env: [{ name: AGENT_VARIABLE, value }],
+    // Statuses quote the agent's own message, which is masked. The end of its log is not.
+    terminationMessagePolicy: 'File',
     volumeMounts: [{ name: 'agent', mountPath: RUNTIME, readOnly: true }],
   }
 }
@@ -199,7 +201,6 @@ function buildSetupPod({ network, program, pod, agentImage }: SetupPlan): Wire<V
     ...agent,
     resources: podResources(pod.resources),
     securityContext: containerSecurityContext(),
-    terminationMessagePolicy: 'FallbackToLogsOnError',
     volumeMounts: [
       ...agent.volumeMounts,
       { name: 'data', mountPath: AGENT_PATHS.data },

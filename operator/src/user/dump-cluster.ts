@@ -10,6 +10,7 @@ import { parseServedStatus } from '../api/cluster-object.ts'
 import { TestnetStatus } from '../api/testnet-status.ts'
 import type { Wire } from '../api/schema/wire.ts'
 import { objectPath, type Resource, RESOURCES } from '../client/resource.ts'
+import { Masks } from '../logs/masks.ts'
 import { DRAFT_KEY, GENESIS_KEY, NETWORK_ANNOTATION } from '../objects/genesis-config-map.ts'
 import type { KubernetesObject } from '../api/kubernetes-object.ts'
 import { COMPONENT, LABEL, METRICS_PODS } from '../objects/labels.ts'
@@ -111,13 +112,16 @@ export async function dumpCluster(cluster: UserCluster, name: string, dump: Dump
   )
   const names = new Set([name, ...[...found.values()].flat().map(({ metadata }) => metadata.name)])
   const pods: readonly Wire<V1Pod>[] = found.get(RESOURCES.pods) ?? []
+  // In a member, only the Shards have the private texts.
+  const documents = [RESOURCES.shards, RESOURCES.loadTests].flatMap((kind) => found.get(kind) ?? [])
+  const masks = new Masks([testnet, ...documents])
   await Promise.all([
     dump.save('events.txt', () => eventsText(cluster, name, names)),
     dump.save('kubernetes-version.json', () => cluster.text('/version')),
     saveGenesis(found.get(RESOURCES.configMaps) ?? [], dump),
     dump.attempt('results', () => saveResults(cluster, name, dump)),
     dump.attempt('the operator', () => saveOperators(cluster, dump)),
-    savePods(cluster, pods, dump),
+    savePods(cluster, pods, dump, masks),
     saveNodes(cluster, pods, dump),
   ])
 }
@@ -215,7 +219,12 @@ async function saveOperators(cluster: UserCluster, dump: DumpTarget): Promise<vo
   const ours = operators.filter((each) => isWatching(each, cluster.namespace))
   if (ours.length === 0) dump.miss('the operator', 'none was found that watches this namespace')
   for (const home of new Set(ours.map(({ deployment }) => deployment.metadata?.namespace ?? '')))
-    await savePods(cluster, await cluster.listWhole(RESOURCES.pods, OPERATORS, home), dump)
+    await savePods(
+      cluster,
+      await cluster.listWhole(RESOURCES.pods, OPERATORS, home),
+      dump,
+      new Masks(),
+    )
 }
 
 /**
@@ -235,16 +244,26 @@ async function saveNodes(cluster: UserCluster, pods: readonly Wire<V1Pod>[], dum
  * Saves the logs and metrics of a limited number of pods to a diagnostic dump. Unready and
  * restarted pods come first.
  */
-async function savePods(cluster: UserCluster, pods: readonly Wire<V1Pod>[], dump: DumpTarget) {
+async function savePods(
+  cluster: UserCluster,
+  pods: readonly Wire<V1Pod>[],
+  dump: DumpTarget,
+  masks: Masks,
+) {
   const isWell = ({ status }: Wire<V1Pod>) =>
     status?.containerStatuses?.every(({ ready, restartCount }) => ready && restartCount === 0)
   const chosen = pods.toSorted((a, b) => Number(isWell(a) ?? 0) - Number(isWell(b) ?? 0))
   const left = chosen.splice(PODS_MAX).length
   if (left > 0) dump.miss(`logs and metrics of ${left} pods`, `a dump reads ${PODS_MAX} pods`)
-  await Promise.all(chosen.map((pod) => savePod(cluster, pod, dump)))
+  await Promise.all(chosen.map((pod) => savePod(cluster, pod, dump, masks)))
 }
 
-async function savePod(cluster: UserCluster, pod: Wire<V1Pod>, dump: DumpTarget): Promise<void> {
+async function savePod(
+  cluster: UserCluster,
+  pod: Wire<V1Pod>,
+  dump: DumpTarget,
+  masks: Masks,
+): Promise<void> {
   const { name = '', namespace = '', labels = {} } = pod.metadata ?? {}
   const path = objectPath(RESOURCES.pods, { namespace, name })
   // shardnet's container is named after the pod's component. Other containers are not read.
@@ -254,7 +273,9 @@ async function savePod(cluster: UserCluster, pod: Wire<V1Pod>, dump: DumpTarget)
     pod.status?.containerStatuses?.find((c) => c.name === container) ?? {}
   const saveLog = (file: string, previous: boolean) => {
     const query = { container, previous: String(previous), tailLines: String(LOG_LINES_MAX) }
-    return dump.save(`logs/${file}.log`, () => cluster.text(`${path}/log`, query))
+    return dump.save(`logs/${file}.log`, () =>
+      cluster.text(`${path}/log`, query).then(masks.maskText),
+    )
   }
   if (lastState?.terminated !== undefined) await saveLog(`${name}.previous`, true)
   if (state === undefined || state.waiting !== undefined)

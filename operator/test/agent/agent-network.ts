@@ -18,7 +18,8 @@ import type { AgentConfig } from '../../src/api/agent-config.ts'
 export const KEY = { key: 'ab'.repeat(32), generation: 1 }
 const TOKEN = 'token'
 const START = `cat "$DIR/key"; exec ${process.execPath} ${join(import.meta.dirname, 'echo-node.ts')}`
-const SETUP = 'for i in 0 1; do mkdir "$NET/$i"; echo "key of $i" > "$NET/$i/key"; done'
+const SETUP = `for i in 0 1; do mkdir "$NET/$i"; echo "key of $i" > "$NET/$i/key"; done
+  echo 0a1b2c3d4e5f6a7b > "$NET/token"`
 
 /** Two agents in this process. Each has a loopback address in place of a pod. */
 export async function createAgentNetwork(context: TestContext, own: object = {}) {

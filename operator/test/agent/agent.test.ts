@@ -108,6 +108,23 @@ describe('an agent', { concurrency: true }, () => {
     assert.equal((await agent.client.call('state')).runs.length, 1)
   })
 
+  test('masks what it quotes or hands to a load, also the texts of the setup', async (context) => {
+    const print = 'echo "$PIN $(cat "$NET/token")"'
+    const script = `${print}; printf '%0142d\\n' 0; exit 3`
+    const broken = (await createAgentNetwork(context, { script })).start(0, { PIN: 'open sesame' })
+    await assert.rejects(broken.ended, /exit code 3 and "…N\*{7} \*{16} \| 0+"/)
+    const listen = `${process.execPath} -e 'net.createServer().listen(7000, "'$HOSTS'0")'`
+    const own = { script: `${print}; exec ${listen}`, check: `${print}; exit 1` }
+    const agent = (await createAgentNetwork(context, own)).start(0, { PIN: 'open sesame' })
+    await agent.ready()
+    assert.match((await agent.client.call('check')).log, /^\$PIN\*{7} \*{16}$/m)
+    await agent.client.call('upgrade', { env: { PIN: 'open barley now' } })
+    const listLines = async () => (await agent.readLog()).match(/^[^#\n].*/gm) ?? []
+    await until('the upgrade', async () => (await listLines()).length === 2)
+    const masks = ['$PIN*******', '$PIN***********'].map((pin) => `${pin} ${'*'.repeat(16)}`)
+    assert.deepEqual(await listLines(), masks)
+  })
+
   test('runs the check against all validators, and exports a validator’s metrics', async (context) => {
     const probe =
       'new URL(process.argv[2]); net.connect(u.port, u.hostname).end("0hello").pipe(process.stdout)'

@@ -262,6 +262,18 @@ test('a crash of the RPC node fails a LoadTest, unless it came before the load',
   assert.match(await verdictAfter(3_600_000), /^Passed/)
 })
 
+const SECRET = 'open sesame 42'
+const PRIVATE = { podMetadata: { annotations: { 'agent.example/key': SECRET } } }
+
+test('a generator’s last words are masked in the status, also where they are cut', async (context) => {
+  const { hub, run } = await started(context, {}, PRIVATE)
+  const message = `refused ${SECRET} ${'.'.repeat(565)} ${SECRET}`
+  const terminated = { exitCode: 2, reason: 'Error', message }
+  await run.addPod('run-load', { phase: 'Failed', containerStatuses: [{ state: { terminated } }] })
+  setStatus(hub, `${JOBS}/run-load`, FAILED)
+  assert.match(await run.verdict(), /^Error: .* refused \*{14} \.+ \*+$/)
+})
+
 test('the result of a failed load keeps the ends of logs, the crashed validator’s first', async (context) => {
   const { hub, run } = await started(context, { safetyCheck: false })
   const labels = { [LABEL.testnet]: 'demo', 'app.kubernetes.io/component': COMPONENT.validator }

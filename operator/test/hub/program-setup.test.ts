@@ -1,14 +1,21 @@
+import { encodeResultLines } from '@shardnet/load-generator/pod'
+import { exampleFigures } from '@shardnet/load-generator/testing'
 import { until } from '@shardnet/node/until'
 import assert from 'node:assert/strict'
 import { hash, randomBytes } from 'node:crypto'
 import { test, type TestContext } from 'node:test'
+import type { LoadTestStatus } from '../../src/api/testnet-status.ts'
+import { COMPONENT, LABEL } from '../../src/objects/labels.ts'
+import { decodeResultConfigMap } from '../../src/objects/result-config-map.ts'
+import { encodeProgramOutcome } from '../../src/plan/loads/program-outcome.ts'
 import type { FakeApiServer } from '../client/fake-api-server.ts'
-import { MAPS, OWN, setStatus, startHub, TESTNET } from './hub-fixture.ts'
-import { JOBS, PlayedJobs } from './played-jobs.ts'
+import { MAPS, OWN, setStatus, startHub, TESTNET, trueConditions } from './hub-fixture.ts'
+import { CORE, JOBS, PlayedJobs } from './played-jobs.ts'
 
 const JOB = 'demo-g1-setup'
 const ports = { rpc: 26_657, peers: [26_656], step: 10 }
-const program = { image: 'team', chain: { kind: 'cometbft' }, ports, setup: 'true', start: 'true' }
+const scripts = { setup: 'init 0a1b2c3d4e5f6a7b', start: 'true', env: { TOKEN: 'open sesame' } }
+const program = { image: 'team', chain: { kind: 'cometbft' }, ports, ...scripts }
 const clusters = [{ name: 'east' }, { name: 'west' }]
 const spec = { shards: 1, program, placement: { spread: 'Validators', clusters } }
 
@@ -87,4 +94,54 @@ test('a failed setup is quoted, and runs again after an edit of the image', asyn
   const edited = { ...(testnet['spec'] as object), program: { ...program, image: 'mended' } }
   hub.put(TESTNET, { ...testnet, spec: edited })
   await until('another Job', () => JSON.stringify(hub.get(`${JOBS}/${JOB}`))?.includes('mended'))
+})
+
+test('the result and status of a load have a program’s texts masked', async (context) => {
+  const { hub, east, west, says, jobs } = await startWithProgram(context)
+  await says(/Starting: setup/)
+  await jobs.complete(JOB, randomBytes(1_000).toBase64())
+  for (const [at, server] of [east, west].entries()) {
+    const shard = `${OWN}/shards/demo-g1-shard-0`
+    await until('a Shard', () => server.get(shard))
+    const exposedValidators = [2 * at, 2 * at + 1].map((validator) => {
+      return {
+        validator,
+        address: `192.0.2.7:3100${validator}`,
+        http: `192.0.2.7:3200${validator}`,
+      }
+    })
+    const conditions = trueConditions('Ready', 'Available')
+    const counts = { readyValidators: 2, updatedValidators: 2 }
+    setStatus(server, shard, { ...counts, activated: true, conditions, exposedValidators })
+  }
+  const printed = 'open sesame and 0a1b2c3d4e5f6a7b'
+  const labels = { [LABEL.testnet]: 'demo', 'app.kubernetes.io/component': COMPONENT.validator }
+  const metadata = { name: 'demo-g1-shard-0-0', namespace: 'default', labels }
+  hub.put(`${CORE}/pods/${metadata.name}`, { apiVersion: 'v1', kind: 'Pod', metadata })
+  jobs.setLog(metadata.name, `log: ${printed}\n${'.'.repeat(391)} ${printed}`)
+  const path = `${OWN}/loadtests/run`
+  hub.put(path, {
+    apiVersion: 'shardnet.dev/v1alpha1',
+    kind: 'LoadTest',
+    metadata: { name: 'run', namespace: 'default', uid: 'run', generation: 1 },
+    spec: { testnet: 'demo' },
+  })
+  const readStatus = (): LoadTestStatus => hub.get(path)?.['status'] ?? {}
+  await until('its start', () => readStatus().generators === 1)
+  const counts = { held: 0, broken: 1, undecided: 0, contention: 0 }
+  const broken = { name: 'a', invariant: 'b', outcome: 'broken', ...counts } as const
+  const figures = { ...exampleFigures(), scenario: { ...broken, example: `reply: ${printed}` } }
+  const quotes = [{ validators: ['0'], file: 'log', line: 1, text: `quote: ${printed}` }]
+  await jobs.addPod('run-load', { phase: 'Succeeded' })
+  const output = encodeProgramOutcome(figures, { events: [], quotes })
+  jobs.setLog('run-load', encodeResultLines(output).join('\n'))
+  setStatus(hub, `${JOBS}/run-load`, { conditions: [{ type: 'Complete', status: 'True' }] })
+  const name = await until('a result', () => readStatus().result)
+  const result = decodeResultConfigMap(hub.get(`${MAPS}/${name}`) ?? {})
+  const masked = `$TOKEN***** and ${'*'.repeat(16)}`
+  for (const kind of ['log', 'quote', 'reply'])
+    assert.ok(result.includes(`${kind}: ${masked}`), kind)
+  assert.doesNotMatch(result, /open ses|0a1b2c3d/)
+  assert.ok(readStatus().message?.includes(masked))
+  assert.doesNotMatch(JSON.stringify(readStatus()), /sesame/)
 })

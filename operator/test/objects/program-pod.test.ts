@@ -37,6 +37,7 @@ test('the agent comes from our image, and gets a script that Kubernetes does not
   const [container] = (set['spec'] as V1StatefulSetSpec).template.spec?.containers ?? []
   const config = container?.env?.[0]?.value ?? ''
   assert.equal(container?.image, 'team')
+  assert.equal(container.terminationMessagePolicy, 'File', 'no status gets the unmasked log')
   assert.equal(summariseStatefulSet(set).image, 'ours')
   assert.ok(!config.includes('$'))
   assert.equal(AgentConfig.parse(JSON.parse(config)).program.script, PROGRAM.start)

@@ -42,7 +42,7 @@ test('a dump has the log of a crashed container, and goes on after a refusal', a
     apiVersion: 'shardnet.dev/v1alpha1',
     kind: 'Testnet',
     spec: {
-      program: { start: 'sesame', env: { A: 'sesame' }, upgrades: [{ env: { B: 'sesame' } }] },
+      program: { start: 'sesame', env: { A: 'sesame42' }, upgrades: [{ env: { B: 'sesame' } }] },
     },
     metadata: { name: 'demo', namespace: 'default' },
   })
@@ -64,7 +64,7 @@ test('a dump has the log of a crashed container, and goes on after a refusal', a
     if (path.endsWith('/events')) return { status: 403, body: { message: 'no events for you' } }
     if (path.endsWith('/up/portforward') && query.get('ports') === '8080') return { status: 403 }
     return path.endsWith('/log')
-      ? { status: 200, body: { of: `${path}?${query.toString()}` } }
+      ? { status: 200, body: { of: `${path}?${query.toString()}`, printed: 'sesame42' } }
       : null
   }
   const folder = await mkdtemp(join(tmpdir(), 'shardnet-dump-'))

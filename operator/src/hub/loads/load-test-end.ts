@@ -17,6 +17,7 @@ import {
 } from '../../plan/loads/program-outcome.ts'
 import { isApiError } from '../../client/api-error.ts'
 import { fetchLoadLog, listJobPods } from './load-pods.ts'
+import { Masks } from '../../logs/masks.ts'
 import { addLogEnds } from './log-ends.ts'
 import { runLoadSafetyCheck } from './load-safety.ts'
 import {
@@ -63,15 +64,17 @@ export async function collectLoadTestResult(
   }
   const figures = withEviction(reading.result, host.evictions.find(test.job))
   const dated = dateByHubClock(figures, status.generatorAheadMs)
-  const result = await judgeEndedLoad(host, test, dated, output?.findings ?? null)
-  if ('reason' in result) {
+  const judged = await judgeEndedLoad(host, test, dated, output?.findings ?? null)
+  if ('reason' in judged) {
     const isNew = status.loadEndTime === undefined
     if (isNew) await keepMeasured(host, test, JSON.stringify(figures))
     const ended = isNew ? { ...status, loadEndTime: formatApiTimestamp(Date.now()) } : status
-    await writeLoadTestProgress(host, test, result, ended)
+    await writeLoadTestProgress(host, test, judged, ended)
     return POLL_FAST_MS
   }
-  const stored = await storeResult(host, test, await addLogEnds(host.session.client, test, result))
+  const masks = createMasks(test)
+  const result = await addLogEnds(host.session.client, test, masks.maskResult(judged), masks)
+  const stored = await storeResult(host, test, result)
   if ('reason' in stored) {
     await writeLoadTestProgress(host, test, stored)
     return POLL_MS
@@ -83,6 +86,11 @@ export async function collectLoadTestResult(
   })
   await dropMeasured(host, test)
   return null
+}
+
+/** Creates the masks for what the pods of a load and of its testnet have printed. */
+function createMasks({ testnet, loadTest }: RunningTest): Masks {
+  return new Masks([testnet, loadTest])
 }
 
 /**
@@ -166,7 +174,8 @@ export async function endFailedLoadTest(
   const { job, loadTest } = test
   const { client } = host.session
   const pods = job === undefined ? [] : await listJobPods(client, job.metadata)
-  const end = judgeFailedLoad(listPodFailures(pods), loadTest.spec.generators, failure)
+  const failures = listPodFailures(pods, createMasks(test).maskText)
+  const end = judgeFailedLoad(failures, loadTest.spec.generators, failure)
   return endLoadTestWithoutResult(host, test, endByEviction(host, test) ?? end)
 }
 

@@ -5,6 +5,7 @@ import type { ApiClient } from '../../client/api-client.ts'
 import { objectPath, RESOURCES } from '../../client/resource.ts'
 import { errorMessage } from '../../common/error-message.ts'
 import { formatLogLine, parseLogLine } from '../../logs/log-lines.ts'
+import type { Masks } from '../../logs/masks.ts'
 import { sortBySuspicion } from '../../logs/suspects.ts'
 import { COMPONENT, LABEL } from '../../objects/labels.ts'
 import { listJobPods } from './load-pods.ts'
@@ -25,10 +26,13 @@ export async function addLogEnds(
   client: ApiClient,
   test: RunningTest,
   result: LoadResult,
+  masks: Masks,
 ): Promise<LoadResult> {
   if (result.verdict.kind === 'passed') return result
+  // The masks for a program's logs come from its Testnet.
+  if (result.chain?.program !== undefined && test.testnet === undefined) return result
   const pods = await choosePods(client, test, result).catch(() => [])
-  return { ...result, logs: await Promise.all(pods.map((pod) => fetchLogEnd(client, pod))) }
+  return { ...result, logs: await Promise.all(pods.map((pod) => fetchLogEnd(client, pod, masks))) }
 }
 
 async function choosePods(client: ApiClient, test: RunningTest, result: LoadResult) {
@@ -48,7 +52,7 @@ async function choosePods(client: ApiClient, test: RunningTest, result: LoadResu
   return [...suspects.map(({ pod }) => pod), ...byName(generators).slice(0, GENERATORS_MAX)]
 }
 
-async function fetchLogEnd(client: ApiClient, { metadata }: KubernetesObject) {
+async function fetchLogEnd(client: ApiClient, { metadata }: KubernetesObject, masks: Masks) {
   const { name, labels } = metadata
   // shardnet's container is named after the pod's component.
   const container = labels?.['app.kubernetes.io/component'] ?? ''
@@ -60,6 +64,7 @@ async function fetchLogEnd(client: ApiClient, { metadata }: KubernetesObject) {
     .split('\n')
     .filter((line) => line !== '' && !isResultLine(line))
     .slice(-LINES_MAX)
+    .map(masks.maskText)
     .map((line) => formatLogLine({ ...parseLogLine(name, line), source: '' }).trimStart())
   return { name, lines: lines.map((line) => line.slice(0, LINE_LENGTH_MAX)) }
 }

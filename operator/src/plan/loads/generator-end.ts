@@ -22,8 +22,14 @@ export interface GeneratorEnd {
   readonly finishedAt: string
 }
 
-/** Lists the terminations of a Job's failed pods. */
-export function listPodFailures(pods: readonly KubernetesObject[]): readonly GeneratorEnd[] {
+/**
+ * Lists the terminations of a Job's failed pods.
+ * @param mask hides private texts in a message before that is cut.
+ */
+export function listPodFailures(
+  pods: readonly KubernetesObject[],
+  mask = (text: string) => text,
+): readonly GeneratorEnd[] {
   return pods.flatMap((pod) => {
     const status = (pod['status'] ?? {}) as Wire<V1PodStatus>
     const index = Number(pod.metadata.labels?.[COMPLETION_INDEX] ?? 0)
@@ -35,7 +41,7 @@ export function listPodFailures(pods: readonly KubernetesObject[]): readonly Gen
         index,
         exitCode: terminated?.exitCode ?? null,
         reason: status.reason ?? terminated?.reason ?? 'Failed',
-        message: lastMessage(terminated?.message ?? status.message ?? ''),
+        message: lastMessage(mask(terminated?.message ?? status.message ?? '')),
         finishedAt: terminated?.finishedAt ?? '',
       },
     ]
