@@ -7,26 +7,53 @@
  * A mask has as many bytes as its text, so that offsets and line numbers in a log stay right.
  */
 import type { LoadResult } from '@shardnet/load-generator'
+import { unescape } from 'node:querystring'
 import type { KubernetesObject } from '../api/kubernetes-object.ts'
 import { listPrivateTexts } from '../api/private-texts.ts'
 import { LOG_MARK } from '../program/log-mark.ts'
 
-/** The least masked length of any line, of one with letters and digits, and of such a word. */
+/** The least masked length of a line or password, of one with letters and digits, and of such a word. */
 const LENGTH_MIN = { text: 8, mixed: 5, word: 12 }
 /** The most bytes of one mask. A regular expression takes no literal of 32,768 or more. */
 const PIECE_BYTES_MAX = 4_096
 
 const isMixed = (text: string) => /^\S+$/.test(text) && /\d/.test(text) && /[a-z]/i.test(text)
 
+const SECRET_NAME =
+  /(?:(?<!by|com)pass(?:word|wd|phrase)?|pwd?|secret|token|auth|(?:api|access|secret|private)[-_.]?key)/
+    .source
+/** A word of a shell, in quotes or bare. One that begins as a variable, path or flag is none. */
+const VALUE =
+  /(?:'([^'\n]{1,256})'|"([^"$\n][^"\n]{0,255})"|(?![-$/]|\.\.?\/)([^\s'"`;&|<>]{1,256}))/.source
+/** The places in which a script has a password. One group of a match has it. */
+const PASSWORD_PLACES = [
+  // DB_PASSWORD=VALUE, "password": "VALUE"
+  String.raw`${SECRET_NAME}["']?[ \t]{0,9}[=:][ \t]{0,9}${VALUE}`,
+  // --password VALUE
+  String.raw`(?<![\w-])-[\w.-]{0,40}?${SECRET_NAME}[ \t]{1,9}(?:\\\n\s{0,40})?${VALUE}`,
+  // echo VALUE > password.txt, echo VALUE | node --password-stdin
+  String.raw`\b(?:echo|printf|yes) (?:-n |["']?%s\S{0,3} )?${VALUE} ?[>|].{0,200}?${SECRET_NAME}`,
+  // --user NAME:VALUE
+  String.raw`(?<![\w-])(?:-u|--user)[ =]["']?[^\s:]{1,64}:([^\s'"$][^\s'"]{0,255})`,
+  // https://NAME:VALUE@HOST, https://VALUE@HOST
+  String.raw`://(?:[^\s/:@]{0,64}:)?([^\s/$][^\s/]{0,255})@`,
+].map((source) => new RegExp(source, 'gi'))
+
 /**
- * Lists the parts of a private text that are masked: its lines, and the words that look like keys.
- * Masks for shorter ones, such as `1` or `true`, would make a log unreadable.
+ * Lists the parts of a private text that are masked: its lines, what stands in the place of a
+ * password, and the words that look like keys. Masks for shorter ones, such as `1` or `true`, would
+ * make a log unreadable.
  */
 export function listMaskedParts(text: string): readonly string[] {
   const lines = text.split('\n').map((line) => line.trim())
+  const passwords = PASSWORD_PLACES.flatMap((place) => [...text.matchAll(place)])
+    .map((match) => match.slice(1).join(''))
+    .flatMap((password) => [password, unescape(password)])
   const words = text.match(/[\w+-]+/g) ?? []
+  const isLong = (part: string) =>
+    part.length >= (isMixed(part) ? LENGTH_MIN.mixed : LENGTH_MIN.text)
   return [
-    ...lines.filter((line) => line.length >= (isMixed(line) ? LENGTH_MIN.mixed : LENGTH_MIN.text)),
+    ...[...lines, ...passwords].filter(isLong),
     ...words.filter((word) => isMixed(word) && word.length >= LENGTH_MIN.word),
   ]
 }

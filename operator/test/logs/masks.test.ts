@@ -58,3 +58,33 @@ test('a script with a very long line is masked', () => {
   const script = `echo '${randomBytes(45_000).toBase64().replaceAll('A', '"é ')}'`
   assert.match(maskScript(script, `+ ${script}`), /^\+ \*+$/)
 })
+
+test('a short password is masked wherever it is printed, if its place shows what it is', () => {
+  const scripts = [
+    'exec node --password WORD --home "$DIR"',
+    'exec node --db.pass \\\n    "WORD" --home "$DIR"',
+    "exec node --rpcpassword='WORD'",
+    'PGPASSWORD=WORD exec node',
+    'export API_KEY=WORD; exec node',
+    'echo \'{"user": "a", "password": "WORD"}\' > config.json',
+    'cat <<END\n  passphrase = "WORD"\nEND',
+    'echo WORD > "$NET/password.txt"',
+    'printf \'%s\\n\' "WORD" | node --password-stdin',
+    'etcdctl --user root:WORD get a',
+    'exec node --db postgres://chain:WORD@db:5432/chain',
+    'git clone https://WORD@host/chain',
+  ]
+  for (const script of scripts)
+    for (const word of ['swordfish', 'Tr0ub4dor!3', '12345678']) {
+      const masked = maskScript(script.replace(/\bWORD/, word), `login with ${word} failed`)
+      assert.equal(masked, `login with ${'*'.repeat(word.length)} failed`, script)
+    }
+  assert.equal(maskScript('node redis://:p%40ssword@db', 'as p@ssword'), 'as ********')
+})
+
+test('the other words of a script stay readable', () => {
+  const script = `exec node --password /dev/null --password-file keys.json --token "$TOKEN_OF_A"
+    --auth --log-level verbose1 --secret ./secret.txt --bypass firewall --key validator
+    --use-token false --algo secp256k1 --rpc tcp://127.0.0.1:26657 --peer $NODE_NAME@10.0.0.1`
+  for (const word of script.split(/\s+/)) assert.equal(maskScript(script, word), word)
+})
