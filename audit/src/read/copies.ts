@@ -5,7 +5,7 @@ import { type CopyStore, NoSpaceError } from './copy-store.ts'
 import type { ValidatorFolder } from './folder.ts'
 
 /** A validator to copy files from: its id, and its HTTP port as `host:port`. */
-export interface Source {
+export interface Source extends Pick<DataRequest, 'mayLackTls'> {
   readonly shard: number
   readonly validator: number
   readonly address: string

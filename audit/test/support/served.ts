@@ -97,7 +97,7 @@ export async function runServed(networks: readonly FixtureNetwork[], options: Se
     servers.push(server)
     await once(server.listen(0, '127.0.0.1'), 'listening')
     const address = `127.0.0.1:${(server.address() as AddressInfo).port}`
-    return [{ shard, validator, address, token: 'token' }]
+    return [{ shard, validator, address, token: 'token', mayLackTls: true }]
   }
   try {
     const generations = await Promise.all(

@@ -63,6 +63,8 @@ export async function auditRunningTestnet(
         ...one,
         address: one.httpAddress,
         token: deriveBearerToken(data, one),
+        // Its address is on loopback, where admin tokens have no TLS either.
+        mayLackTls: true,
       }))
       return own.length === 0 ? [] : { generation, genesisFile, listValidators: () => validators }
     },

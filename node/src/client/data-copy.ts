@@ -46,6 +46,11 @@ export interface DataRequest {
   readonly address: string
   /** The secret token that authorises the download of a validator's log and snapshots. */
   readonly token: string
+  /**
+   * Whether the validator may be one of 0.5.0, which is sent its token without TLS. Anybody can
+   * answer as one, so this has to be known from elsewhere.
+   */
+  readonly mayLackTls?: boolean
   /** The HTTP method. `HEAD` asks for the headers alone. */
   readonly method: 'GET' | 'HEAD' | 'POST'
   /** With `POST`, the chunks that the validator is to leave out, from `encodeKnownChunks`. */
@@ -90,6 +95,8 @@ async function sendDataRequest(asked: DataRequest): Promise<IncomingMessage> {
   using _ = setTimeout(() => late.abort(), answerMs)
   try {
     const secure = await connectWithTls(url, token, signal)
+    if (secure === null && asked.mayLackTls !== true)
+      throw new Error('no TLS, although its image has it')
     const way = secure === null ? { agent: false } : { createConnection: () => secure }
     const headers = { authorization: `Bearer ${token}` }
     const options = { ...way, method, headers, signal, maxHeaderSize: HEADER_BYTES_MAX }

@@ -24,8 +24,8 @@ export const TLS_OPTIONS: SecureContextOptions = {
 const OLD_REFUSAL = ['Connection', 'close', 'Content-Length', '0'].join()
 
 /**
- * Opens an encrypted connection to the validator that has this data token. Returns null for a
- * validator of 0.5.0, which has no TLS.
+ * Opens an encrypted connection to the validator that has this data token. Returns null for the
+ * answer of a validator of 0.5.0, which has no TLS.
  * @throws Error if anything else answers, or the signal aborts.
  */
 export async function connectWithTls(

@@ -207,22 +207,30 @@ test('bytes that are no TLS, and a client that leaves during a copy, end only th
   assert.deepEqual(errors, [])
 })
 
-test('only a validator of 0.5.0 is sent its token without TLS', async (context) => {
+test('only a validator that may be of 0.5.0, and answers as one, is sent its token without TLS', async (context) => {
   const shown: unknown[] = []
-  const askBehind = async (refusal: string) => {
+  const askBehind = async (refusal: string, known: object = { mayLackTls: true }) => {
     const server = createHttpServer(({ headers }, response) => {
       shown.push(headers.authorization)
       const { shard, height, files } = DATA_HEADERS
       response.writeHead(200, { [shard]: 0, [height]: 7, [files]: 'configurations=3' }).end('old')
     }).on('upgrade', (_request, socket) => socket.end(`HTTP/1.1 ${refusal}\r\n\r\n`))
     const address = await listen(context, server)
-    return requestValidatorFiles({ address, token: 'mine', method: 'GET', answerMs: 600_000 })
+    return requestValidatorFiles({
+      address,
+      token: 'mine',
+      method: 'GET',
+      answerMs: 600_000,
+      ...known,
+    })
   }
   await assert.rejects(askBehind('404 Not Found\r\nServer: another'), /HTTP status 404/)
   await assert.rejects(askBehind('503 Service Unavailable'), /HTTP status 503/)
   await assert.rejects(askBehind('101 OK\r\nConnection: upgrade\r\nUpgrade: TLS/1.3'), /no TLS/)
+  const asOld = '404 Not Found\r\nConnection: close\r\nContent-Length: 0'
+  await assert.rejects(askBehind(asOld, {}), /no TLS, although/)
   assert.deepEqual(shown, [])
-  const offer = await askBehind('404 Not Found\r\nConnection: close\r\nContent-Length: 0')
+  const offer = await askBehind(asOld)
   assert.deepEqual([await download(offer), shown], [{ configurations: 'old' }, ['Bearer mine']])
 })
 

@@ -77,6 +77,8 @@ export interface LoadedNetwork {
   readonly network: NetworkPlan
   readonly book: AddressBook
   readonly program?: Program | undefined
+  /** The image of each Shard's validators; null where that is unknown, as during a rollout. */
+  readonly images?: readonly (string | null)[]
 }
 
 /** Whether some validators run in other clusters, so that generators need an address book. */

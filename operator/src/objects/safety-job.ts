@@ -10,6 +10,7 @@ import type { PodFields, Resources } from '../api/pod.ts'
 import { type Wire, withoutUndefined } from '../api/schema/wire.ts'
 import type { NetworkPlan } from '../plan/network/network-plan.ts'
 import type { SafetyBudget } from '../plan/loads/safety-plan.ts'
+import { isSameRelease } from '../plan/kubernetes/cluster-image.ts'
 import { DATA_SECRET_KEY, SAFETY_PATHS, type SafetyPod } from '../safety/safety-pod.ts'
 import { buildAddressBookVolume } from './address-book-config-map.ts'
 import { type BuildContext, buildMetadata } from './build-context.ts'
@@ -175,11 +176,18 @@ function mebibytes(bytes: number): string {
   return `${Math.ceil(bytes / 2 ** 20)}Mi`
 }
 
-function safetyPodConfig({ networks, serving, orderedMs, budget }: SafetyJobPlan): SafetyPod {
-  const generations = networks.map(({ network }) => ({
+function safetyPodConfig({
+  networks,
+  serving,
+  orderedMs,
+  budget,
+  image,
+}: SafetyJobPlan): SafetyPod {
+  const generations = networks.map(({ network, images = [] }) => ({
     generation: network.generation,
     genesisParts: countGenesisParts(network),
     httpHost: httpHostPattern(network),
+    mayLackTls: images.some((each) => each === null || !isSameRelease(each, image)),
   }))
   return { generations, serving, orderedMs, pieces: budget.pieces, bytesMax: budget.diskBytesMax }
 }

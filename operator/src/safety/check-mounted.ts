@@ -50,6 +50,7 @@ async function loadMounted({
   generation,
   genesisParts,
   httpHost,
+  mayLackTls,
 }: SafetyPod['generations'][number]) {
   const folder = SAFETY_PATHS.genesis(generation)
   const books = SAFETY_PATHS.book(generation)
@@ -65,6 +66,7 @@ async function loadMounted({
   const listValidators = () =>
     listAddresses().map((one) => ({
       ...one,
+      mayLackTls,
       token: deriveBearerToken(secret, { ...one, generation }),
     }))
   return [{ generation, genesis, genesisFile, listValidators }]

@@ -32,6 +32,8 @@ export const SafetyPod = z.strictObject({
       genesisParts: z.int().min(1),
       /** Host and port of a validator, with {shard} and {validator} in it. */
       httpHost: z.string(),
+      /** Whether some validators may be of 0.5.0, since they run another image than this pod. */
+      mayLackTls: z.boolean(),
     }),
   ),
   /** The generation that served when the safety check began. */

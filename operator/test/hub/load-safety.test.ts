@@ -8,7 +8,7 @@ import type { LoadTestStatus } from '../../src/api/testnet-status.ts'
 import type { KubernetesObject } from '../../src/api/kubernetes-object.ts'
 import { COMPONENT, LABEL } from '../../src/objects/labels.ts'
 import { decodeResultConfigMap } from '../../src/objects/result-config-map.ts'
-import { MAPS, OWN, setStatus, startHub, trueConditions } from './hub-fixture.ts'
+import { MAPS, OWN, setStatus, startHub, TESTNET, trueConditions } from './hub-fixture.ts'
 import { CORE, JOBS, PlayedJobs } from './played-jobs.ts'
 import { printedPiece } from './printed-pieces.ts'
 
@@ -55,6 +55,8 @@ async function started(context: TestContext, spec: object = {}, testnet: object 
     readyValidators: 4,
     updatedValidators: 4,
     activated: true,
+    revision: 'one',
+    defaultImage: 'image',
     conditions,
     exposedValidators,
   }
@@ -125,6 +127,25 @@ test('a LoadTest is checked before its verdict, also when its generators are gon
   await run.job('next-load')
   await until('only one result', () => run.hub.get(`${MAPS}/run-measured`) === undefined)
 })
+
+const ROLLOUTS = {
+  'the operator’s image': [{}, false],
+  'another image': [{ defaultImage: 'shardnet:0.5.0' }, true],
+  'a rollout': [{ revision: undefined }, true],
+  'a status from before an edit': [{ observedGeneration: 1 }, true],
+} as const
+
+for (const [name, [change, mayLackTls]] of Object.entries(ROLLOUTS))
+  test(`a check ${mayLackTls ? 'may do without' : 'demands'} TLS if a Shard has ${name}`, async (context) => {
+    const { hub, run, west } = await started(context)
+    const shard = `${OWN}/shards/demo-g1-shard-1`
+    const before = west.get(shard)?.['status'] as object
+    setStatus(west, shard, { ...before, ...change, readyValidators: 3 })
+    await until('the new status', () => JSON.stringify(hub.get(TESTNET)).includes('"7/8"'))
+    await run.complete('run-load', passingFigures())
+    const job = JSON.stringify(await run.job('run-safety'))
+    assert.match(job, new RegExp(`mayLackTls\\W+${mayLackTls}`))
+  })
 
 const OUT_OF_MEMORY = {
   phase: 'Failed',

@@ -4,7 +4,7 @@ import { Shard } from '../../src/api/index.ts'
 import { exampleShardSpec } from '../../src/api/rules.ts'
 import type { KubernetesObject } from '../../src/api/kubernetes-object.ts'
 import { buildShardChildren } from '../../src/objects/shard-children.ts'
-import { resolveClusterImage } from '../../src/plan/kubernetes/cluster-image.ts'
+import { isSameRelease, resolveClusterImage } from '../../src/plan/kubernetes/cluster-image.ts'
 
 const OLD = `sha256:${'a'.repeat(64)}`
 const NEW = `sha256:${'b'.repeat(64)}`
@@ -14,6 +14,11 @@ test('a digest alone is in the repository of the operator’s image, however tha
     assert.equal(resolveClusterImage(NEW, `host:5000/a/b${version}`), `host:5000/a/b@${NEW}`)
   for (const whole of ['other/c:1', `other/c@${NEW}`])
     assert.equal(resolveClusterImage(whole, 'host/a:1'), whole)
+})
+
+test('an image is known by its digest or tag in any registry', () => {
+  assert.ok(isSameRelease(NEW, `host:5000/a:1.0@${NEW}`) && isSameRelease('b/a:1', 'host:5000/a:1'))
+  assert.ok(!isSameRelease(OLD, `a@${NEW}`) && !isSameRelease('a:0.5.0', 'a:0.6.0'))
 })
 
 test('an operator from another repository replaces no validator until the digest changes', () => {

@@ -10,6 +10,7 @@ import { planFreshNetwork } from '../../plan/network/network-plan.ts'
 import type { ObservedGeneration } from '../../plan/network/observed.ts'
 import { hasSuspendedSet } from '../../plan/network/shard-plan.ts'
 import {
+  type FoundShard,
   readCutRecord,
   listGenerationShardParts,
   listRecordedNetworks,
@@ -90,11 +91,26 @@ export function observeLoadedTestnet(
       [...networks.values()]
         .filter((network) => network.generation <= generation || network.predecessor !== undefined)
         .sort((one, other) => one.generation - other.generation)
-        .map((network) => ({ network, book: buildBook(network.generation) })),
+        .map((network) => ({
+          network,
+          book: buildBook(network.generation),
+          images: listRunningImages(shards, network.generation),
+        })),
     cutRecords: () =>
       listRecordedNetworks(object.metadata, sources.members.own.networks.configMaps)
         .map(([network, record]) => ({ network, cut: readCutRecord(record) }))
         .sort((one, other) => one.network.generation - other.network.generation),
     listSuccessors,
   }
+}
+
+/** Lists the running image of each Shard of a generation; null if that is not certain. */
+function listRunningImages(shards: readonly FoundShard[], generation: number) {
+  return shards
+    .filter(({ plan }) => plan.network.generation === generation)
+    .map(({ object, plan, status }) => {
+      const isCurrent = status.observedGeneration === object.metadata.generation
+      const isRolledOut = status.revision !== undefined && (status.updatedValidators ?? 0) > 0
+      return isCurrent && isRolledOut ? (plan.image ?? status.defaultImage ?? null) : null
+    })
 }

@@ -8,3 +8,8 @@ export function resolveClusterImage(image: string, operatorImage: string): strin
   if (!DIGEST.test(image) || operatorImage === '') return image
   return `${operatorImage.replace(/(?::[^:/@]+)?(?:@.*)?$/, '')}@${image}`
 }
+
+/** Whether two images have the same digest or tag, in whichever cluster's registry. */
+export function isSameRelease(one: string, other: string): boolean {
+  return one.split(':').at(-1) === other.split(':').at(-1)
+}
