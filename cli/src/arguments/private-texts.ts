@@ -1,18 +1,19 @@
 /**
- * Keeps the texts that may hold a secret (`operator/src/api/private-texts.ts`) out of a run's
+ * Keeps the texts that may hold a secret (`operator/src/logs/private-texts.ts`) out of a run's
  * folder. A repetition takes each from the manifest that the run had it from, if its digest still
  * matches, and asks for the others. `rerun-folder.ts` calls this, and so do the commands that
  * record their command line.
  */
 import { isWithheld, WITHHELD, withholdText } from '@shardnet/load-generator/schema'
+import type { RunDocuments } from '@shardnet/operator/api'
 import {
+  listMaskedParts,
   listPrivateTexts,
+  Masks,
   type PrivateTexts,
   type ReplaceText,
   replaceTexts,
-  type RunDocuments,
-} from '@shardnet/operator/api'
-import { listMaskedParts, Masks } from '@shardnet/operator/logs'
+} from '@shardnet/operator/logs'
 import { formatFlagProblem } from '../process/input-error.ts'
 import { parseSettings } from './fields.ts'
 

@@ -6,8 +6,6 @@
 import type { LoadResult } from '@shardnet/load-generator'
 import { isPlacementFile, WITHHELD } from '@shardnet/load-generator/schema'
 import {
-  listPrivateTexts,
-  type PrivateTexts,
   DocumentError,
   type FindKeptTestnet,
   kubectlTags,
@@ -15,6 +13,7 @@ import {
   parseRunDocuments,
   type RunDocuments,
 } from '@shardnet/operator/api'
+import { listPrivateTexts, type PrivateTexts } from '@shardnet/operator/logs'
 import { readFileSync, statSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { stringify } from 'yaml'

@@ -17,12 +17,6 @@ export {
   type Sourced,
 } from './parse-documents.ts'
 export { PodFields } from './pod.ts'
-export {
-  listPrivateTexts,
-  type PrivateTexts,
-  type ReplaceText,
-  replaceTexts,
-} from './private-texts.ts'
 export { computeProgramPorts, type Program } from './program.ts'
 export { quantityToNumber, quantityBytes } from './schema/quantity.ts'
 export {

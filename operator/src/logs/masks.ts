@@ -1,5 +1,5 @@
 /**
- * Keeps a private text (`../api/private-texts.ts`) from returning in what the user's own code
+ * Keeps a private text (`private-texts.ts`) from returning in what the user's own code
  * prints or throws. Output is masked before it is cut or reworded, since the rest of a text is no
  * longer recognised. The command does that on one machine. In a cluster the agent masks what it
  * quotes or hands to a load, and the hub masks what it stores.
@@ -9,10 +9,10 @@
 import type { LoadResult } from '@shardnet/load-generator'
 import { unescape } from 'node:querystring'
 import type { KubernetesObject } from '../api/kubernetes-object.ts'
-import { listPrivateTexts } from '../api/private-texts.ts'
 import { LOG_MARK } from '../program/log-mark.ts'
+import { listPrivateTexts } from './private-texts.ts'
 
-/** The least masked length of a line or password, of one with letters and digits, and of such a word. */
+/** The least masked length of a line or password, of one with letters and digits, and of a word. */
 const LENGTH_MIN = { text: 8, mixed: 5, word: 12 }
 /** The most bytes of one mask. A regular expression takes no literal of 32,768 or more. */
 const PIECE_BYTES_MAX = 4_096
