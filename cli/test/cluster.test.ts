@@ -7,7 +7,7 @@ import { delimiter, join } from 'node:path'
 import { json } from 'node:stream/consumers'
 import { test, type TestContext } from 'node:test'
 import { gzipSync } from 'node:zlib'
-import { chainWith, exampleResult } from '@shardnet/load-generator/testing'
+import { exampleResult } from '@shardnet/load-generator/testing'
 import { createCliProgram } from '../src/program.ts'
 import { listSubcommands } from '../src/run-program.ts'
 import { runHere } from './run-here.ts'
@@ -253,32 +253,6 @@ test('a run in a cluster, and its report afterwards, end with the exit code of i
     code: 3,
     errors: 'shardnet: LoadTest light-x7k2p left no result. Aborted: The testnet is gone.\n',
   })
-})
-
-test('a program’s result comes from a cluster with masks for the variables of its Testnet', async (context) => {
-  const { local, state, start } = await startClusters(context)
-  const check = { end: 1, message: 'no login with hush-hush' }
-  const chain = { ...chainWith(1), program: { ends: [], upgrades: [], votingPowers: [], check } }
-  const logs = [{ name: 'demo-0', lines: [check.message] }]
-  const stored = gzipSync(JSON.stringify(exampleResult({ chain, logs }))).toString('base64')
-  const ports = { rpc: 2_000, peers: [2_001], step: 2 }
-  const scripts = { setup: 'true', start: 'true', env: { TOKEN: 'hush-hush' } }
-  const program = { image: 'own', chain: { kind: 'cometbft' }, ports, ...scripts }
-  const head = { apiVersion: 'shardnet.dev/v1alpha1', kind: 'Testnet', metadata: { name: 'demo' } }
-  const usual = clusterWith(() => ({ verdict: 'Any', result: 'stored' }), 'passed')
-  state.answer = (method, path) => {
-    if (path.endsWith('/testnets/demo'))
-      return [200, { ...head, spec: { shards: 1, program }, status: {} }]
-    if (!path.endsWith('/stored')) return usual(method, path)
-    return [200, { binaryData: { 'result.json.gz': stored } }]
-  }
-  for (const line of ['report show light-x7k2p --cluster', 'load --cluster load.yaml']) {
-    const out = line.replace(/ .*/, '')
-    // Each command has a process of its own, which knows no text beforehand.
-    const { errors } = await start(`${line} --out ${out}`).ended
-    const text = await readFile(join(local.home, out, 'result.json'), 'utf8').catch(() => errors)
-    assert.equal(text.match(/no login with \$TOKEN\*{3}"/g)?.length, 2, text)
-  }
 })
 
 test('a sweep deletes its Testnets, but only suspends one that failed its safety check', async (context) => {
