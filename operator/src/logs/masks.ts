@@ -1,7 +1,7 @@
 /**
- * Keeps a private text (`private-texts.ts`) from returning in what the user's code prints or
- * throws. Output is masked before it is cut, since half a text is not recognised. In a cluster the
- * agent masks what it quotes or hands to a load, and the hub masks what it stores.
+ * Keeps a private text from returning in what the user's code prints or throws. Output is masked
+ * before it is cut, since half a text is not recognised. In a cluster the agent masks what it
+ * quotes or hands to a load, and the hub masks what it stores.
  *
  * A mask has as many bytes as its text, so that offsets and line numbers in a log stay right.
  */
