@@ -1,7 +1,6 @@
 /**
  * The texts of documents that may hold a secret. They are known by their fields and not by their
  * look: a program's scripts and variables, a workload's options, and the annotations of pods.
- * `masks.ts` hides them in what the user's code prints.
  */
 import { isPublicOption } from '@shardnet/load-generator/schema'
 
