@@ -230,7 +230,7 @@ function measurementAlerts({ short, long }: AlertDurations): readonly Alert[] {
       summary:
         'The clusters{{ with $labels.cluster }} of hub {{ . }}{{ end }} have used 80 % of their budget',
       description:
-        'The cost is estimated as price per hour times age of each Cluster, with or without a testnet. The actual cloud bill may differ.',
+        'The cost is estimated from the hourly prices of each Cluster since its creation, with or without a testnet. The actual cloud bill may differ.',
     },
   ]
 }

@@ -88,6 +88,12 @@ export function buildOperatorStateRules() {
 function costRules() {
   const PRICE = 'namespace:shardnet_price:per_hour'
   const CREATED = 'namespace:shardnet_cluster_created:timestamp'
+  const COST = 'namespace:shardnet_cost:total'
+  const costSince = (time: string) => `(time() - ${time}) / 3600 * ${PRICE}`
+  // An instant selector looks back for five minutes only, and Prometheus may be down for longer.
+  const lastTime = `timestamp(${COST}) or max_over_time(timestamp(${COST})[${HUB_RETENTION}:1m])`
+  // What was counted before a Cluster's creation belongs to an earlier one of that name.
+  const counted = `((${lastTime}) >= ${CREATED})`
   return {
     price: {
       ...buildPersistentRule(PRICE, state.clusterPrice.name, 'namespace', 'member'),
@@ -98,9 +104,9 @@ function costRules() {
       help: `When each Cluster was created. ${KEPT}`,
     },
     cost: {
-      record: 'namespace:shardnet_cost:total',
-      help: 'Present price per hour times age, for each Cluster that has a price.',
-      expression: `(time() - ${CREATED}) / 3600 * ${PRICE}`,
+      record: COST,
+      help: 'What each Cluster that has a price has cost since its creation. Time that Prometheus did not see counts at the next price that it sees.',
+      expression: `last_over_time(${COST}[${HUB_RETENTION}]) + ${costSince(counted)} or ${costSince(CREATED)}`,
     },
   } as const satisfies Record<string, RecordingRule>
 }

@@ -199,4 +199,30 @@ export const hubAlertCases: readonly AlertCase[] = [
       ['7m', 1],
     ],
   },
+  {
+    alert: 'ShardnetBudgetExceeded',
+    title: 'what was spent stays when machines are removed, but not for a new Cluster of the name',
+    series: {
+      [`shardnet_cluster_price_per_hour_dollars{${HUB}, member="east"}`]: '1000x24 1x60',
+      [`shardnet_cluster_created_timestamp_seconds{${HUB}, member="east"}`]: '0x60 900x24',
+      'cluster:shardnet_budget:total': '100x84',
+    },
+    expected: [
+      ['12m', 1],
+      ['17m', 0],
+    ],
+  },
+  {
+    alert: 'ShardnetBudgetExceeded',
+    title: 'the price of added machines does not apply to the time before',
+    series: {
+      [`shardnet_cluster_price_per_hour_dollars{${HUB}, member="east"}`]: '1x40 1000x40',
+      [`shardnet_cluster_created_timestamp_seconds{${HUB}, member="east"}`]: '0x80',
+      'cluster:shardnet_budget:total': '100x80',
+    },
+    expected: [
+      ['14m', 0],
+      ['18m', 1],
+    ],
+  },
 ]
