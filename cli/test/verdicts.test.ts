@@ -165,7 +165,7 @@ test('a validator that hangs in the last seconds, or loses its disk in a kill, f
   const hung = testnet.start(
     'load --rate 20 --duration 8s --set safetyCheck=false --out hung'.split(' '),
   )
-  await hung.says(/^[5-8] s of 8 s/m)
+  await hung.says(/^[3-8] s of 8 s/m)
   process.kill(pid, 'SIGSTOP')
   const { code } = await hung.ended
   process.kill(pid, 'SIGCONT')
