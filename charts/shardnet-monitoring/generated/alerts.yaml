@@ -198,7 +198,7 @@ groups:
           severity: warning
         annotations:
           summary: The clusters{{ with $labels.cluster }} of hub {{ . }}{{ end }} have used 80 % of their budget
-          description: The cost is estimated as price per hour times age of each Cluster, with or without a testnet. The actual cloud bill may differ.
+          description: The cost is estimated from the hourly prices of each Cluster since its creation, with or without a testnet. The actual cloud bill may differ.
           runbook_url: docs/how-to/runbooks.md#shardnetbudgetexceeded
       - alert: ShardnetFaultActive
         expr: max by (namespace, testnet) (max_over_time(shardnet_fault_active[5m]))

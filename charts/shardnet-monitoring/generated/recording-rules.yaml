@@ -19,7 +19,7 @@ groups:
       - record: namespace:shardnet_cluster_created:timestamp
         expr: label_replace(max by (namespace, job, member, cluster) (shardnet_cluster_created_timestamp_seconds), "job", "shardnet-validator", "", "") or namespace:shardnet_cluster_created:timestamp unless on (cluster) shardnet_testnets and on (cluster) last_over_time(shardnet_testnets[1d])
       - record: namespace:shardnet_cost:total
-        expr: (time() - namespace:shardnet_cluster_created:timestamp) / 3600 * namespace:shardnet_price:per_hour
+        expr: last_over_time(namespace:shardnet_cost:total[1d]) + (time() - ((timestamp(namespace:shardnet_cost:total) or max_over_time(timestamp(namespace:shardnet_cost:total)[1d:1m])) >= namespace:shardnet_cluster_created:timestamp)) / 3600 * namespace:shardnet_price:per_hour or (time() - namespace:shardnet_cluster_created:timestamp) / 3600 * namespace:shardnet_price:per_hour
       - record: shard:shardnet_height:max
         expr: max by (namespace, testnet, generation, job, shard) (shardnet_consensus_committed_height)
       - record: shard:shardnet_height:rate
