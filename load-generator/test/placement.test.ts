@@ -205,6 +205,9 @@ test('a load that moves accounts ends within its trace, and has one generator', 
     )
   assert.deepEqual(checkRate(1_000), [])
   assert.match(checkRate(1_001)[0]?.expected ?? '', /moves accounts is sent only once/)
+  // Half of a trace is for training, and a trace has at most five million transfers.
+  assert.match(checkRate(2_400_000)[0]?.expected ?? '', /\(\d+ suffice/)
+  assert.match(checkRate(2_600_000)[0]?.expected ?? '', /^a lower rate or duration .* 5000000/)
   const objective = { p50MaxMs: null, p99MaxMs: null, committedShareMin: 1 }
   const search = {
     objective,

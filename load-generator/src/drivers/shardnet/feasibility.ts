@@ -17,6 +17,7 @@ import {
   findWorkloadMismatches,
   type WorkloadPlace,
 } from '../../workload/planned-load.ts'
+import { REPLAY_ROWS_MAX } from '../../workload/profiles/replay.ts'
 import {
   type PayingAccounts,
   SIGNATURES_PER_WORKER,
@@ -106,13 +107,18 @@ export function checkTraceLength(
   { replay, placement, seed }: Workload,
   arrivals: Arrivals,
 ): LoadProblem[] {
-  const shortage = hasAccountMoves(replay)
-    ? findTransactionShortage(replay.pairs.length / 2, arrivals, seed)
-    : null
+  if (!hasAccountMoves(replay)) return []
+  const sent = replay.pairs.length / 2
+  const shortage = findTransactionShortage(sent, arrivals, seed)
   if (shortage === null) return []
-  const expected = `${shortage.expected}, since a trace that moves accounts is sent only once`
-  const isSplit = placement?.facts.trainedOn === 'earlier' && placement.facts.transfers > 0
-  const unsent = isSplit ? `, and ${placement.facts.transfers} that trainOn does not send` : ''
+  const trained = placement?.facts.trainedOn === 'earlier' ? placement.facts.transfers : 0
+  const neededRows = (computeArrivalCountMax(arrivals) * (sent + trained)) / sent
+  const advice =
+    neededRows > REPLAY_ROWS_MAX
+      ? `a lower rate or duration (a trace has at most ${REPLAY_ROWS_MAX} transfers)`
+      : shortage.expected
+  const expected = `${advice}, since a trace that moves accounts is sent only once`
+  const unsent = trained > 0 ? `, and ${trained} that trainOn does not send` : ''
   return [{ path: 'spec.workload.files', expected, got: `${shortage.got}${unsent}` }]
 }
 
