@@ -96,18 +96,15 @@ export async function dumpCluster(cluster: UserCluster, name: string, dump: Dump
 
   const isOfTestnet = ({ spec }: KubernetesObject) =>
     (spec as { readonly testnet?: string } | undefined)?.testnet === name
-  const saveKind = async (kind: Resource, labels = '', isKept?: typeof isOfTestnet) => {
-    const file = `objects/${kind.plural}.json`
-    const all = await dump.attempt(file, () => cluster.listWhole(kind, labels))
-    const items = all?.filter((each) => isKept?.(each) ?? true) ?? []
-    if (items.length > 0) await dump.save(file, () => redactedJson(items))
-    return [kind, items] as const
+  const readKind = async (kind: Resource, labels = '', isKept?: typeof isOfTestnet) => {
+    const all = await dump.attempt(fileOf(kind), () => cluster.listWhole(kind, labels))
+    return [kind, all?.filter((each) => isKept?.(each) ?? true) ?? []] as const
   }
   const found = new Map(
     await Promise.all([
-      ...LABELLED.map((kind) => saveKind(kind, selector)),
-      ...[RESOURCES.loadTests, RESOURCES.faults].map((kind) => saveKind(kind, '', isOfTestnet)),
-      ...OF_NAMESPACE.map((kind) => saveKind(kind)),
+      ...LABELLED.map((kind) => readKind(kind, selector)),
+      ...[RESOURCES.loadTests, RESOURCES.faults].map((kind) => readKind(kind, '', isOfTestnet)),
+      ...OF_NAMESPACE.map((kind) => readKind(kind)),
     ]),
   )
   const names = new Set([name, ...[...found.values()].flat().map(({ metadata }) => metadata.name)])
@@ -116,6 +113,9 @@ export async function dumpCluster(cluster: UserCluster, name: string, dump: Dump
   const documents = [RESOURCES.shards, RESOURCES.loadTests].flatMap((kind) => found.get(kind) ?? [])
   const masks = new Masks([testnet, ...documents])
   await Promise.all([
+    ...[...found]
+      .filter(([, items]) => items.length > 0)
+      .map(([kind, items]) => dump.save(fileOf(kind), () => redactedJson(items, masks))),
     dump.save('events.txt', () => eventsText(cluster, name, names)),
     dump.save('kubernetes-version.json', () => cluster.text('/version')),
     saveGenesis(found.get(RESOURCES.configMaps) ?? [], dump),
@@ -126,13 +126,16 @@ export async function dumpCluster(cluster: UserCluster, name: string, dump: Dump
   ])
 }
 
+const fileOf = ({ plural }: Resource) => `objects/${plural}.json`
+
 /**
  * Serialises objects as JSON, without managed fields and binary data. Settings of other software
  * may hold credentials, so its variables and annotations lose their values, and its containers keep
  * only name, image and resources. URLs lose their paths, where providers put tokens. A program's
- * scripts and variables and a workload's options are omitted, also where they are copied.
+ * scripts and variables and a workload's options are omitted, also where they are copied, and
+ * masked where a message quotes them.
  */
-function redactedJson(objects: object): string {
+function redactedJson(objects: object, masks = new Masks()): string {
   const replace = (key: string, value: unknown): unknown => {
     if (key === 'managedFields' || key === 'binaryData') return undefined
     if (key === 'annotations')
@@ -142,7 +145,11 @@ function redactedJson(objects: object): string {
           PUBLIC_ANNOTATION.test(name) ? text : OMITTED,
         ]),
       )
-    if (typeof value === 'string') return value.replaceAll(URL_PATH, `$1/${OMITTED}`)
+    if (typeof value === 'string')
+      return (key === 'message' ? masks.maskText(value) : value).replaceAll(
+        URL_PATH,
+        `$1/${OMITTED}`,
+      )
     if (key === 'program') return omitValues(value, (name) => SCRIPTS.has(name))
     if (!Array.isArray(value))
       return key === 'env' || key === 'options' ? omitValues(value, () => true) : value

@@ -58,8 +58,9 @@ test('a dump has the log of a crashed container, and goes on after a refusal', a
     status: { observed: { spec: [{ name: 'program', value: 'sesame' }] } },
   })
   const waiting = { reason: 'CrashLoopBackOff' }
+  const lastState = { terminated: { message: 'the key sesame42 is refused' } }
   server.put(`${PODS}/up`, podOf('up', { state: { running: {} } }))
-  server.put(`${PODS}/down`, podOf('down', { state: { waiting }, lastState: { terminated: {} } }))
+  server.put(`${PODS}/down`, podOf('down', { state: { waiting }, lastState }))
   server.interfere = (_method, path, query) => {
     if (path.endsWith('/events')) return { status: 403, body: { message: 'no events for you' } }
     if (path.endsWith('/up/portforward') && query.get('ports') === '8080') return { status: 403 }
