@@ -153,6 +153,20 @@ export const ChainObservation = z.strictObject({
 })
 export type ChainObservation = z.infer<typeof ChainObservation>
 
+const Review = z.strictObject({
+  blocks: count.describe('The blocks of the load, times the number of nodes.'),
+  read: count.describe('Those that were read again.'),
+  withinMs: ms.describe('The time limit of the reading.'),
+  isLate: z.boolean().describe('Whether that time ran out.'),
+})
+/** The extent of the second reading of a driver's blocks, after the load. */
+export type Review = z.infer<typeof Review>
+
+/** Whether the second reading ended in time, but a node did not give all its blocks. */
+export function isPartlyReviewed(review: Review | undefined): boolean {
+  return review?.isLate === false && review.read < review.blocks
+}
+
 const Money = z.strictObject({
   funder: z.string().describe('Its address.'),
   wei: z
@@ -196,6 +210,7 @@ export const ChainResult = z
     ...ChainSetting.shape,
     ...counted,
     agreement: z.strictObject(agreement),
+    review: Review.optional().describe('Set for a driver: the second reading of its blocks.'),
     program: ProgramResult.optional().describe('Set for a run of spec.program.'),
     repeated: counted.repeated.optional(),
     recovery: Recovery.partial({ withinMs: true, lagging: true, finality: true })

@@ -109,10 +109,17 @@ async function addReview(
   if (!result?.chain || result.interrupted || chain.review === undefined) return result
   if (result.chain.agreement.findings.length > 0) return result
   await inputs.beforeReview?.(result)
-  const review = await chain.review(endpoints, result, signal)
-  const agreement = { ...result.chain.agreement, findings: [...review.findings] }
-  const events = [...result.events, ...review.events]
-  return { ...result, events, interrupted: signal.aborted, chain: { ...result.chain, agreement } }
+  const { findings, deviations, extent } = await chain.review(endpoints, result, signal)
+  const agreement = { ...result.chain.agreement, findings: [...findings] }
+  const notes = deviations.map((text) => {
+    return { kind: 'note', atMs: result.elapsedMs, text, deviation: true } as const
+  })
+  return {
+    ...result,
+    events: [...result.events, ...notes],
+    interrupted: signal.aborted,
+    chain: { ...result.chain, agreement, review: extent },
+  }
 }
 
 /**

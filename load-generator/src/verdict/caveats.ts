@@ -2,6 +2,7 @@ import { formatPercent } from '../result/number-text.ts'
 import { MODEL_ERRORS } from './model-errors.ts'
 import { describeLongestWait } from './progress.ts'
 import { CRITERIA } from './table.ts'
+import { isPartlyReviewed } from '../result/chain-shape.ts'
 import type { Stage } from '../result/resharding-shape.ts'
 import type { LoadResult } from '../result/result.ts'
 import { describeUplinkBurst } from '../result/simulated-shape.ts'
@@ -75,6 +76,7 @@ export function listVerdictCaveats(result: LoadResult): readonly string[] {
       .filter(({ name, outcome }) => outcome === 'unknown' && optional.has(name))
       .map(({ name }) => (simulated ? 'agreement not modelled' : `${name} not checked`)),
     ...(safety.leftOut === undefined ? [] : ['safety partly checked']),
+    ...(isPartlyReviewed(result.chain?.review) ? ['agreement partly checked'] : []),
     ...(gap === null ? [] : [gap]),
   ]
 }

@@ -1,11 +1,12 @@
 /** The criteria on what became of the ledger and the transactions. */
-import { formatCount, formatPercent } from '../result/number-text.ts'
+import { isPartlyReviewed, type Review } from '../result/chain-shape.ts'
+import { formatCount, formatMs, formatPercent } from '../result/number-text.ts'
 import { formatInvariantResult } from '../result/scenario-shape.ts'
 import { must } from '@shardnet/protocol/primitives'
 import { findChainKind } from '../common/chain-kinds.ts'
 import { describeAgreement, describeChainLosses, describeFirstFailure } from './chain-text.ts'
 import { countFailures, describeFailureGroup, exceedsFailureLimit } from './failures.ts'
-import { findIf, type Judgement, truncateSentences } from './finding.ts'
+import { type Finding, findIf, type Judgement, truncateSentences } from './finding.ts'
 import type { JudgedRun } from './judged-run.ts'
 import { describeLastAnswers } from './observations.ts'
 
@@ -61,8 +62,22 @@ export function judgeAgreement({ figures }: JudgedRun): Judgement {
         return `The agreement check gave no result: at the end, ${openFork}`
       }),
       ...findIf(compared === 0, 'unchecked', 'notCompared'),
+      ...(chain.review === undefined ? [] : judgeReview(chain.review)),
     ],
   }
+}
+
+/** Judges the extent of the second reading of a driver's blocks. */
+function judgeReview(review: Review): readonly Finding[] {
+  const { read, blocks, withinMs, isLate } = review
+  const share = `${formatCount(read)} of the nodes’ ${formatCount(blocks)} blocks`
+  if (isLate)
+    return findIf(true, 'undecided', 'lateReview', () => {
+      return `The agreement check gave no result: its ${formatMs(withinMs)} ran out when it had read ${share} again. Make the driver’s block faster, or lower the rate`
+    })
+  return findIf(isPartlyReviewed(review), 'note', 'partial', () => {
+    return `Only ${share} could be read again after the load`
+  })
 }
 
 export function judgeSurplus({ figures }: JudgedRun): Judgement {

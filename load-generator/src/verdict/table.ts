@@ -61,7 +61,7 @@ export const CRITERIA: readonly Criterion[] = [
   {
     name: 'agreement',
     label: 'Agreement of the endpoints',
-    rule: 'Another chain’s endpoints have the same blocks.',
+    rule: 'Another chain’s endpoints have the same blocks, and a driver reads them all again in time.',
     applies: (run) => isOtherChain(run.figures) || hasFork(run),
     judge: judgeAgreement,
     isOptional: true,

@@ -95,6 +95,7 @@ describe('a load through a driver', { concurrency: true }, () => {
     const { counts, chain, missed } = await load(context, log)
     assert.deepEqual([missed, counts.committed, log.puts.length], [[], 30, 32])
     assert.deepEqual([chain?.kind, chain?.chainId, chain?.isFinal], ['driver', 'log', true])
+    assert.partialDeepStrictEqual(chain?.review, { read: 64, blocks: 64, isLate: false })
   })
 
   test('fails for an acknowledged write that is lost, and sends no copy', async (context) => {

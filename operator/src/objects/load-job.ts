@@ -14,6 +14,7 @@ import {
   planSearch,
   resolveSearchRequest,
 } from '@shardnet/load-generator'
+import { findChainKind } from '@shardnet/load-generator/schema'
 import {
   BOOK_FOLDER,
   CHAIN_VARIABLES,
@@ -108,6 +109,9 @@ function buildLoadJob(
   const program = loaded?.program
   const pod = generatorPodSpec(loadTest, loaded, image, context)
   const besideSeconds = BESIDE_SCHEDULE_SECONDS + (program ? countProgramSeconds(program) : 0)
+  const chain = program?.chain ?? loadTest.spec.chain
+  // A driver's blocks are read again, for at most as long as the load took.
+  const readings = chain !== undefined && findChainKind(chain.kind).isDriver ? 2 : 1
   return {
     apiVersion: 'batch/v1',
     kind: 'Job',
@@ -117,7 +121,7 @@ function buildLoadJob(
       completionMode: 'Indexed',
       completions: generators,
       parallelism: generators,
-      activeDeadlineSeconds: longestSeconds(loadTest) + besideSeconds,
+      activeDeadlineSeconds: readings * longestSeconds(loadTest) + besideSeconds,
       ttlSecondsAfterFinished: KEPT_SECONDS,
       template: {
         metadata: jobPodMetadata(loadTest.spec, labels),

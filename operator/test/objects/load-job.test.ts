@@ -120,6 +120,13 @@ test('several generators are one Indexed Job whose pods find the first one by na
   assert.equal(pod.coordinator, `${host}:${ports[0].containerPort}`)
 })
 
+test('a load through a driver has the time to read its blocks again', () => {
+  const chain = { kind: 'log.js', chainId: 'log', endpoints: ['http://log:1'] }
+  const arrivals = { schedule: [{ rate: 1, for: '1h' }] }
+  const [job] = objectsOf({ testnet: undefined, chain, arrivals, workloadConfigMap: 'driver' })
+  assert.ok(job && (job['spec'] as JobSpec).activeDeadlineSeconds > 2 * 3_600)
+})
+
 test('a search is one pod, which is told of it and given the time that it may take', () => {
   const [job, ...others] = objectsOf({ search: { rateMax: 400, trial: '10s' } })
   assert.ok(job?.kind === 'Job' && others.length === 0)

@@ -1,7 +1,6 @@
 import type { Completion } from '../../counting/final-status.ts'
 import type { BlockGas, DueArrivals } from '../../engine/driver.ts'
-import type { Surplus } from '../../result/chain-shape.ts'
-import type { RunEvent } from '../../result/event-shape.ts'
+import type { Review, Surplus } from '../../result/chain-shape.ts'
 import type { LoadFigures } from '../../result/result.ts'
 import type { Share } from '../../workload/share.ts'
 import type { Endpoint } from './endpoint.ts'
@@ -47,12 +46,16 @@ export interface Chain {
    * @throws {ChainInputError}
    */
   rehearse?(endpoints: readonly Endpoint[], share: Share, signal: AbortSignal): Promise<number>
-  /** Looks back on a load, for blocks that have changed since and for notes on the run. */
+  /** Looks back on a load, for blocks that have changed since and for deviations. */
   review?(
     endpoints: readonly Endpoint[],
     figures: LoadFigures,
     signal: AbortSignal,
-  ): Promise<{ readonly findings: readonly string[]; readonly events: readonly RunEvent[] }>
+  ): Promise<{
+    readonly findings: readonly string[]
+    readonly deviations: readonly string[]
+    readonly extent: Review
+  }>
   /** The writes that blocks have listed more often than they were submitted; only for a driver. */
   readonly surplus?: Surplus
   /** Aborted, with the error to report, when a user's code can make no more calls. */

@@ -1,5 +1,6 @@
 import { basename } from 'node:path'
 import { MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_threads'
+import type { LoadFigures } from '../../result/result.ts'
 import { ChainInputError } from '../../workload/profiles/chain-spec.ts'
 import type { Encoded } from '../chain/chain.ts'
 import type { DriverMethods, DriverReply, DriverWorkerData } from './driver-worker.ts'
@@ -19,7 +20,7 @@ export class DriverThread {
   /** Aborted with a {@link ChainInputError} when the driver cannot go on. */
   readonly broken: AbortSignal
   /** The thread's CPU time so far, sampled at times in Unix milliseconds. */
-  readonly cpu: { readonly atMs: number; readonly usedMs: number }[] = []
+  readonly #cpu: { readonly atMs: number; readonly usedMs: number }[] = []
   readonly #break = new AbortController()
   readonly #name: string
   readonly #answerMs: number
@@ -77,6 +78,18 @@ export class DriverThread {
     return []
   }
 
+  /** Returns the share of a core that the thread used in a run's measured time. */
+  measureBusyShare({ startedAt, window }: LoadFigures): number {
+    const startMs = Date.parse(startedAt)
+    const samples = this.#cpu.filter(
+      ({ atMs }) => atMs >= startMs + window.fromMs && atMs <= startMs + window.toMs,
+    )
+    const [first] = samples
+    const last = samples.at(-1)
+    if (first === undefined || last === undefined || first === last) return 0
+    return (last.usedMs - first.usedMs) / (last.atMs - first.atMs)
+  }
+
   /** Ends a driver that is at fault, and returns the error that says so. */
   fail(text: string): unknown {
     const got = `${this.#name}, where ${text.replaceAll(/\p{C}+/gu, ' ')}`
@@ -106,7 +119,7 @@ export class DriverThread {
   /** Counts looks and not time, since this process may have been suspended too. */
   #look(): void {
     this.#worker.cpuUsage().then(
-      ({ user, system }) => this.cpu.push({ atMs: Date.now(), usedMs: (user + system) / 1_000 }),
+      ({ user, system }) => this.#cpu.push({ atMs: Date.now(), usedMs: (user + system) / 1_000 }),
       () => undefined,
     )
     if (this.#pending.size === 0 || ++this.#silentLooks <= 2 * LOOKS) return

@@ -3,10 +3,9 @@
  * what each node has, and counting, agreement and recovery are those of every chain.
  *
  * A driver's blocks need not be chained by hashes, so the last block says nothing of earlier ones.
- * A header's parent is therefore read again from the node, which shows a rollback at once. After
- * the load every block is read again from every node, which shows a write that has vanished, and
- * `fork-search.ts` compares the blocks before and after it. `submissions.ts` finds writes that
- * blocks have too often.
+ * A header's parent is therefore read again from the node, which shows a rollback at once.
+ * `review.ts` reads every block again after the load, and `submissions.ts` finds writes that blocks
+ * have too often.
  *
  * `driver-thread.ts` runs the user's code, and `rehearsal.ts` and `witness.ts` try it before the
  * load.
@@ -15,10 +14,8 @@ import { must } from '@shardnet/protocol/primitives'
 import { hash, randomBytes } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { basename, parse } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
 import type { Surplus } from '../../result/chain-shape.ts'
-import type { RunEvent } from '../../result/event-shape.ts'
-import { formatCount, formatPercent } from '../../result/number-text.ts'
+import { formatPercent } from '../../result/number-text.ts'
 import type { LoadFigures } from '../../result/result.ts'
 import { ChainInputError, type ChainSpec } from '../../workload/profiles/chain-spec.ts'
 import type { Share } from '../../workload/share.ts'
@@ -31,26 +28,32 @@ import {
   type Signed,
   type Source,
 } from '../chain/chain.ts'
-import { catchRpcError, type Endpoint, RpcError } from '../chain/endpoint.ts'
+import { type Endpoint, RpcError } from '../chain/endpoint.ts'
 import { DriverThread } from './driver-thread.ts'
 import type { DriverReply } from './driver-worker.ts'
-import { searchFork } from './fork-search.ts'
 import { rehearseDriver } from './rehearsal.ts'
+import { reviewBlocks } from './review.ts'
+import { SeenBlocks } from './seen-blocks.ts'
 import { Submissions } from './submissions.ts'
 import { questionWitness } from './witness.ts'
 
 const ANSWER_MS = 10_000
 const MADE_AT_ONCE = 64
-/** The number of the latest ids and of the latest blocks that are remembered. */
+/** The number of the latest ids that are remembered. */
 const REMEMBERED = 200_000
-/** The time in which a node may catch up after a load, in times for one answer. */
-const CATCH_UP_ANSWERS = 3
-/** The most blocks from before the load that are compared. */
-const EARLIER_MAX = 1_000
-const CATCH_UP_POLL_MS = 250
 /** The share of a core from which the driver's thread limits a run. */
 const BUSY_SHARE_MAX = 0.9
 const ERROR_CODES = { threw: 'silent', late: 'silent', form: 'malformed' } as const
+
+/** A user's driver that has started in its thread. */
+interface OpenedDriver {
+  readonly thread: DriverThread
+  readonly file: string
+  readonly run: string
+  readonly hasPool: boolean
+  readonly answerMs: number
+  readonly identity: { readonly chainId: string; readonly client: string }
+}
 
 /** The chain behind a user's driver. The caller closes it. */
 export class OwnChain implements Chain {
@@ -59,15 +62,10 @@ export class OwnChain implements Chain {
   readonly hasOwnRefusals = true
   readonly broken: AbortSignal
   readonly #thread: DriverThread
-  readonly #file: string
-  readonly #run = randomBytes(6).toHex()
-  readonly #identity: { readonly chainId: string; readonly client: string }
-  readonly #answerMs: number
+  readonly #driver: OpenedDriver
+  readonly #submissions: Submissions
   readonly #ids = new WeakMap<Header, readonly string[]>()
-  /** By height, the first block that any node showed. */
-  readonly #seen = new Map<number, { readonly hash: string; readonly endpoint: Endpoint }>()
-  #hasPool = false
-  #submissions = new Submissions(this.#run, false)
+  readonly #seen = new SeenBlocks()
   #lowestHead = Infinity
   #source: Source | undefined
 
@@ -77,20 +75,19 @@ export class OwnChain implements Chain {
       throw ChainInputError.of('kind', 'the readable file of a driver', JSON.stringify(kind))
     })
     const client = `${basename(file)} ${hash('sha256', text).slice(0, 8)}`
-    const chain = new OwnChain(file, { chainId: chainId ?? parse(file).name, client }, answerMs)
-    const reply = await chain.#thread.call('open', chain.#run)
-    if ('failure' in reply) throw chain.#thread.fail(reply.text)
-    chain.#hasPool = reply.value.hasPool
-    chain.#submissions = new Submissions(chain.#run, reply.value.hasPool)
-    return chain
+    const identity = { chainId: chainId ?? parse(file).name, client }
+    const thread = new DriverThread(file, answerMs)
+    const run = randomBytes(6).toHex()
+    const reply = await thread.call('open', run)
+    if ('failure' in reply) throw thread.fail(reply.text)
+    return new OwnChain({ thread, file, run, answerMs, identity, hasPool: reply.value.hasPool })
   }
 
-  private constructor(file: string, identity: { chainId: string; client: string }, ms: number) {
-    this.#thread = new DriverThread(file, ms)
-    this.broken = this.#thread.broken
-    this.#file = file
-    this.#identity = identity
-    this.#answerMs = ms
+  private constructor(driver: OpenedDriver) {
+    this.#driver = driver
+    this.#thread = driver.thread
+    this.broken = driver.thread.broken
+    this.#submissions = new Submissions(driver.run, driver.hasPool)
   }
 
   get surplus(): Surplus {
@@ -103,7 +100,7 @@ export class OwnChain implements Chain {
 
   async identify(endpoint: Endpoint) {
     await this.head(endpoint)
-    return { ...this.#identity, genesis: null }
+    return { ...this.#driver.identity, genesis: null }
   }
 
   async head(endpoint: Endpoint): Promise<number> {
@@ -131,10 +128,8 @@ export class OwnChain implements Chain {
       const parent = blocks.get(height - 1)?.hash ?? ''
       const header = { height, hash: own, parent, transactions: ids.length, gas: null }
       this.#ids.set(header, ids)
-      if (!this.#seen.has(height))
+      if (height > 0 && this.#seen.add(height, header, endpoint.name))
         this.#submissions.onBlock(height, ids, (id) => endpoint.printable(id))
-      this.#seen.getOrInsert(height, { hash: own, endpoint })
-      this.#seen.delete(height - REMEMBERED)
       return header
     })
   }
@@ -150,7 +145,7 @@ export class OwnChain implements Chain {
     const answers = transactions.map(async ({ id, wire }): Promise<Answer> => {
       this.#submissions.onSubmit(id)
       const reply = await this.#thread.call('submit', endpoint.revealUrl(), wire)
-      if ('value' in reply) return { kind: 'accepted', isPromise: !this.#hasPool }
+      if ('value' in reply) return { kind: 'accepted', isPromise: !this.#driver.hasPool }
       const words = endpoint.printable(reply.text)
       return { kind: 'other', words, text: maskNumbers(words) }
     })
@@ -166,12 +161,12 @@ export class OwnChain implements Chain {
     const fail = (text: string) => this.#thread.fail(text)
     const source = this.openSource(share)
     const endpoint = must(endpoints[0], 'a chain has endpoints')
-    const answerMs = this.#answerMs
+    const { file, run, answerMs } = this.#driver
     const rehearsal = { chain: this, endpoint, endpoints, source, signal, fail, answerMs }
-    const witness = new DriverThread(this.#file, answerMs)
+    const witness = new DriverThread(file, answerMs)
     try {
       // It starts before the first write, since a driver's start may prepare the system.
-      const opened = await witness.call('open', this.#run)
+      const opened = await witness.call('open', run)
       if ('failure' in opened) throw fail(`${opened.text}, when it ran a second time`)
       const written = await rehearseDriver(rehearsal)
       await questionWitness(witness, written, rehearsal)
@@ -182,38 +177,18 @@ export class OwnChain implements Chain {
   }
 
   async review(endpoints: readonly Endpoint[], figures: LoadFigures, signal: AbortSignal) {
-    const busyShare = this.#measureBusyShare(figures)
-    const goesOn = () => !signal.aborted
-    const heads = await this.#awaitEqualHeads(endpoints, signal)
-    const reads = await Promise.all(
-      endpoints.map((each, at) => this.#readAgain(each, heads[at] ?? -1, goesOn)),
-    )
-    const fork = await searchFork({
+    const busyShare = this.#thread.measureBusyShare(figures)
+    const { gaps, ...review } = await reviewBlocks({
       endpoints,
-      heads,
-      goesOn,
-      lowest: Math.max(1, this.#firstHeight - EARLIER_MAX),
-      isWanted: (height) => !this.#seen.has(height),
+      signal,
+      seen: this.#seen,
+      firstHeight: this.#firstHeight,
+      answerMs: this.#driver.answerMs,
+      head: (endpoint) => this.head(endpoint),
       read: (endpoint, height) => this.#readBlock(endpoint, height),
     })
-    const gaps = reads.flatMap(({ gap }) => gap ?? [])
-    const read = reads.reduce((sum, each) => sum + each.count, 0)
-    const all = endpoints.length * this.#seen.size
-    const note = (text: string): RunEvent => ({ kind: 'note', atMs: figures.elapsedMs, text })
-    const partly = `Only ${formatCount(read)} of the nodes’ ${formatCount(all)} blocks could be read again after the load`
     const busy = `The driver used ${formatPercent(busyShare)} of a core, and so limited the load. Lower the rate`
-    return {
-      findings: [
-        ...reads.flatMap(({ finding }) => finding ?? []),
-        ...this.#findLostEnd(reads),
-        ...(fork === null ? [] : [fork]),
-      ],
-      events: [
-        ...(read < all ? [note(partly)] : []),
-        ...gaps.map((text) => ({ ...note(text), deviation: true as const })),
-        ...(busyShare > BUSY_SHARE_MAX ? [{ ...note(busy), deviation: true as const }] : []),
-      ],
-    }
+    return { ...review, deviations: busyShare > BUSY_SHARE_MAX ? [...gaps, busy] : gaps }
   }
 
   /** The lowest height that is read, since a node may have pruned what came before the load. */
@@ -229,74 +204,6 @@ export class OwnChain implements Chain {
     const digest = hash('sha256', JSON.stringify([height, block])).slice(0, 12)
     const shown = endpoint.printable(first.slice(0, 40))
     return { ids: block.ids, hash: `${digest} (${shown}${second === undefined ? '' : ', …'})` }
-  }
-
-  /** Waits until no node lacks a counted block that another has. A silent one has the head -1. */
-  async #awaitEqualHeads(endpoints: readonly Endpoint[], signal: AbortSignal) {
-    const untilMs = performance.now() + CATCH_UP_ANSWERS * this.#answerMs
-    const highest = this.#seen.keys().reduce((most, height) => Math.max(most, height), 0)
-    for (; ; await delay(CATCH_UP_POLL_MS)) {
-      const heads = await Promise.all(endpoints.map((each) => this.head(each).catch(() => -1)))
-      const areEqual = Math.min(...heads) >= Math.min(highest, Math.max(...heads))
-      if (areEqual || signal.aborted || performance.now() >= untilMs) return heads
-    }
-  }
-
-  /**
-   * Reads a node's blocks again, the newest first. It describes the lowest that has changed, and as
-   * `gap` one that the node does not give although it answers.
-   */
-  async #readAgain(endpoint: Endpoint, head: number, goesOn: () => boolean) {
-    const heights = [...this.#seen.keys()].filter((each) => each <= head).sort((a, b) => a - b)
-    const result = { head, count: 0, finding: null as string | null, gap: null as string | null }
-    const read = (height: number) => this.#readBlock(endpoint, height)
-    const lacks = (height: number, why: string) =>
-      `After the load, ${endpoint.name} did not give block ${height} again, so it may have lost it: ${why}`
-    if (head >= 0 && this.#seen.has(head + 1))
-      result.gap = lacks(head + 1, `its head stayed at ${head}`)
-    // A node that has stopped answering would take the full time for each further block.
-    for (let isLacking = false; heights.length > 0 && !isLacking && goesOn();) {
-      const reads = heights.splice(-this.callsMax).map(async (height) => {
-        return [
-          height,
-          await read(height)
-            .catch(() => read(height))
-            .catch(catchRpcError),
-        ] as const
-      })
-      for (const [height, block] of (await Promise.all(reads)).toReversed()) {
-        const before = this.#seen.get(height)
-        isLacking ||= block instanceof RpcError
-        if (block instanceof RpcError) result.gap = lacks(height, block.message)
-        if (block instanceof RpcError || before === undefined) continue
-        result.count += 1
-        if (block.hash !== before.hash)
-          result.finding = `block ${height} was ${before.hash} at ${before.endpoint.name}, and after the load is ${block.hash} at ${endpoint.name}`
-      }
-    }
-    return result
-  }
-
-  /** Describes a block above the heads of all nodes, if all have answered. */
-  #findLostEnd(reads: readonly { readonly head: number }[]): readonly string[] {
-    const heads = reads.map(({ head }) => head)
-    const height = Math.max(...heads) + 1
-    const lost = this.#seen.get(height)
-    if (lost === undefined || heads.includes(-1)) return []
-    return [
-      `block ${height} was ${lost.hash} at ${lost.endpoint.name}, and no node has it any more`,
-    ]
-  }
-
-  #measureBusyShare({ startedAt, window }: LoadFigures): number {
-    const startMs = Date.parse(startedAt)
-    const samples = this.#thread.cpu.filter(
-      ({ atMs }) => atMs >= startMs + window.fromMs && atMs <= startMs + window.toMs,
-    )
-    const [first] = samples
-    const last = samples.at(-1)
-    if (first === undefined || last === undefined || first === last) return 0
-    return (last.usedMs - first.usedMs) / (last.atMs - first.atMs)
   }
 }
 
