@@ -20,6 +20,7 @@ export function createLocalNodes({ host, urls, logs, isIsolated, faults }: Local
   let injected: EndedLoad['faults'] = []
   const nodes: ProgramNodes = {
     urls,
+    restarts: false,
     listRuns: async () => (await host.call('state')).runs,
     listHeard: async () => (isIsolated ? (await host.call('state')).heard : null),
     upgrade: (validator, env) => host.call('upgrade', { validator, env }),

@@ -59,6 +59,9 @@ export const ProgramResult = z.strictObject({
 })
 export type ProgramResult = z.infer<typeof ProgramResult>
 
+/** The time by which a validator that has recovered may still follow the others. */
+export const LAG_MS_MAX = 3_000
+
 /**
  * Schema of the recovery of a program's validators after the load: whether they reached a common
  * block, vote and finalize again.
@@ -84,6 +87,14 @@ export const Recovery = z.strictObject({
       }),
     )
     .describe('Running validators that did not, each with its height or with why that is unknown.'),
+  behind: z
+    .array(z.strictObject({ validator: count, blocks: count }))
+    .optional()
+    .describe('Validators that reached it and never came within 3 s of the others.'),
+  afterRestart: z
+    .array(z.strictObject({ validator: count, loss: z.string() }))
+    .optional()
+    .describe('In a cluster: validators that lacked the agreed block after the last restart.'),
   silent: z
     .array(z.strictObject({ validator: count, isInSet: z.boolean(), lastSigned: count.nullable() }))
     .nullable()

@@ -3,7 +3,11 @@ import { randomBytes } from 'node:crypto'
 import { awaitEndpointAgreement } from '../drivers/chain/catch-up.ts'
 import type { Chain, Source } from '../drivers/chain/chain.ts'
 import { runInterruptibly, type Network, buildChainNetwork } from '../drivers/chain/network.ts'
-import { createSignedTransactionSource, parseSignedFile } from '../drivers/chain/signed-file.ts'
+import {
+  createSignedTransactionSource,
+  parseSignedFile,
+  takeSpares,
+} from '../drivers/chain/signed-file.ts'
 import type { Prices } from '../drivers/evm/plan.ts'
 import type { Senders } from '../drivers/evm/senders.ts'
 import { formatCount, formatMs } from '../result/number-text.ts'
@@ -80,7 +84,8 @@ async function runOnChain(options: ChainLoadOptions, chain: Chain, team: Generat
     inputs.funder === undefined ? null : (await loadEvm()).parsePrivateKey(inputs.funder)
   const run = async (network: Network) => {
     if (options.search === null) mustSpanEnoughBlocks(arrivals, criteria, network)
-    if (secret !== null) return runFunded(options, network, secret, team)
+    if (secret !== null)
+      return addLastingFork(await runFunded(options, network, secret, team), network, inputs)
     const search = options.search && fitSearchToChain(options.search, network)
     if (signed !== null)
       mustHaveEnoughTransactions(
@@ -93,22 +98,25 @@ async function runOnChain(options: ChainLoadOptions, chain: Chain, team: Generat
         ? (chain.openSource?.(team.share) ?? NO_SOURCE)
         : createSignedTransactionSource(signed)
     await team.rendezvous.present()
-    return runChainLoadOrSearch(options, { network, source, senders: null }, search, team)
+    const session = { network, source, senders: null }
+    const measured = await runChainLoadOrSearch(options, session, search, team)
+    const result = await addLastingFork(measured, network, inputs)
+    if (result === null) return null
+    const unsigned = options.spec.profile === 'none' ? [] : 'unsigned'
+    await inputs.afterLoad?.(result, signed ? await takeSpares(source, options.signal) : unsigned)
+    return addReview(result, network, options)
   }
-  const runAndReview = async (network: Network) =>
-    addReview(await addLastingFork(await run(network), network, inputs), network, options)
-  return withConnectedChain(options, chain, runAndReview, team.share)
+  return withConnectedChain(options, chain, run, team.share)
 }
 
 /** Adds to a run's figures what its chain finds when it looks back on the load. */
 async function addReview(
-  result: LoadFigures | null,
+  result: LoadFigures,
   { chain, endpoints }: Network,
-  { inputs, signal }: ChainLoadOptions,
+  { signal }: ChainLoadOptions,
 ) {
-  if (!result?.chain || result.interrupted || chain.review === undefined) return result
+  if (!result.chain || result.interrupted || chain.review === undefined) return result
   if (result.chain.agreement.findings.length > 0) return result
-  await inputs.beforeReview?.(result)
   const { findings, deviations, extent } = await chain.review(endpoints, result, signal)
   const agreement = { ...result.chain.agreement, findings: [...findings] }
   const notes = deviations.map((text) => {
@@ -185,6 +193,7 @@ async function runFunded(
   team: GeneratorTeam,
 ) {
   const { spec, arrivals, criteria, signal, say } = options
+  const { afterLoad } = options.inputs
   const evm = await loadEvm()
   const key = new evm.Key(secret, Number(found.chainId))
   if (team.share.index > 0) {
@@ -199,7 +208,7 @@ async function runFunded(
     const volume = computeLoadVolume(arrivals, search, team.share.of)
     const budget = evm.computeFundingBudget(
       prices,
-      volume,
+      { ...volume, hasSpare: afterLoad !== undefined },
       { ...network, funder: key.address },
       spec,
     )
@@ -228,6 +237,7 @@ async function runFunded(
     const { blockMs, isTimed, isIdle, lagBlocks } = network
     const timing = { blockMs, isTimed, isIdle, lagBlocks }
     const plan = { ...(await funder.fund(prices, budget, signal)), timing }
+    const spares = afterLoad === undefined ? [] : [await funder.signSpare(prices)]
     await shareSendingPlans(team, [plan])
     const source = new evm.Senders(network, key, plan, team.share)
     settle = () => source.settle()
@@ -237,6 +247,7 @@ async function runFunded(
       search,
       team,
     )
+    if (result !== null) await afterLoad?.(result, spares)
   } catch (error) {
     const money = await funder.refund(settle)
     if (money !== null) say(`${describeFunderMoney(money)}.`)

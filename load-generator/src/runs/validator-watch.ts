@@ -4,9 +4,10 @@
  * the height of each one, and on CometBFT reads the validator set and the signatures of every block
  * (`../drivers/cometbft/vote-log.ts`).
  *
- * After the load a validator has recovered when it has the same new block as the others, has signed
- * a new block where the chain tells that, and has finalized one where the chain has that tag.
- * Validators with a twin are watched, and not judged.
+ * After the load the chain has to order one more write. A validator has recovered when it has the
+ * same new block as the others, is no longer behind them, has signed a new block where the chain
+ * tells that, and has finalized one where the chain has that tag. Validators with a twin are
+ * watched, and not judged.
  */
 import { must } from '@shardnet/protocol/primitives'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -18,6 +19,7 @@ import {
   awaitEndpointAgreement,
 } from '../drivers/chain/catch-up.ts'
 import { type Endpoint, RpcError, catchRpcError } from '../drivers/chain/endpoint.ts'
+import { awaitKeptBlocks, readKeptBlocks } from '../drivers/chain/kept-blocks.ts'
 import { type ChainEndpoints, readHeight } from '../drivers/chain/network.ts'
 import { WriteProbe } from '../drivers/chain/write-probe.ts'
 import {
@@ -25,8 +27,8 @@ import {
   readConsensusRound,
   type VoteLog,
 } from '../drivers/cometbft/vote-log.ts'
-import type { Recovery, VotingPowers } from '../result/program-shape.ts'
-import type { ChainSpec } from '../workload/profiles/chain-spec.ts'
+import { LAG_MS_MAX, type Recovery, type VotingPowers } from '../result/program-shape.ts'
+import type { ChainSpec, Spares } from '../workload/profiles/chain-spec.ts'
 import { openChainEndpoints } from './connect.ts'
 import { openChain } from './open-chain.ts'
 
@@ -66,8 +68,7 @@ interface LoadEnd {
   readonly finalized: number
   /** Whether the chain makes blocks only when it has transactions. */
   readonly isIdle: boolean
-  /** Whether the generator can make one more transaction, which it cannot for a signed file. */
-  readonly takesWrites: boolean
+  readonly spares: Spares
 }
 
 type Lagging = Recovery['lagging'][number]
@@ -91,6 +92,10 @@ export class ValidatorWatch {
   readonly #heads: { head: number; answeredMs: number }[]
   /** The address of each watched validator's key, as read before the load. */
   readonly #addresses = new Map<number, string>()
+  /** The highest head of the honest validators over time, from `LAG_MS_MAX` ago until now. */
+  readonly #highest: { readonly head: number; readonly atMs: number }[] = []
+  /** The height of the block with the write after the load; null if that is unknown. */
+  #writtenHeight: number | null = null
   #isClosed = false
 
   static async start(options: WatchedValidators): Promise<ValidatorWatch> {
@@ -175,18 +180,23 @@ export class ValidatorWatch {
       mayWait,
     )
     const reached = honest.filter((each) => lacking.every(({ endpoint }) => endpoint !== each))
+    let slow = reached
     for (; ; await delay(RECOVERY_POLL_MS)) {
+      const behind = this.#listBehind(slow)
+      slow = behind.map(({ validator }) => validator)
       const silent = await this.#findNonSigners(reached, height - readBlocks)
       const heights = await this.#readFinalized(finalized < 0 ? [] : reached)
       const stuck = reached.filter((each) => (heights.get(each) ?? 0) <= finalized)
       const unread = this.#votes === null ? [] : reached
-      const waitsFor = [...stuck, ...(silent?.map(({ validator }) => validator) ?? unread)]
+      const unsigned = silent?.map(({ validator }) => validator) ?? unread
+      const waitsFor = [...slow, ...stuck, ...unsigned]
       if (fork === null && waitsFor.length > 0 && mayWait(waitsFor)) continue
       const recovery = {
         height,
         hasWritten,
         reached: reached.length,
         lagging: await Promise.all(lacking.map((each) => this.#examine(each))),
+        behind,
         silent,
         finality: finalized < 0 || reached.length === 0 ? null : { height: finalized, stuck },
         clients: await this.#readClients(),
@@ -194,6 +204,33 @@ export class ValidatorWatch {
       } satisfies Partial<Recovery>
       return { recovery, fork }
     }
+  }
+
+  /**
+   * Restarts validators that have recovered, and lists those that then lack the block on which they
+   * had agreed. A driver's blocks need not be chained, so that of the last write is compared too.
+   * @param restart resolves once all have stopped, with the condition for waiting on.
+   */
+  async checkRestart(
+    { height, finality }: Pick<Recovery, 'height' | 'finality'>,
+    restart: () => Promise<() => boolean>,
+  ) {
+    const { honest, kind } = this.#options
+    const { chain } = this.#access
+    const heights = findChainKind(kind).isFinal
+      ? [this.#writtenHeight ?? height, height]
+      : [finality?.height ?? height - 1]
+    const endpoints = honest.map((validator) => this.#endpoint(validator))
+    const blocks = await readKeptBlocks(chain, endpoints, heights)
+    const mayWait = await restart()
+    const goesOn = () => !chain.broken?.aborted && mayWait()
+    const losses = honest.map(async (validator) => {
+      const loss = await awaitKeptBlocks(chain, this.#endpoint(validator), blocks, goesOn)
+      return loss === null ? [] : [{ validator, loss }]
+    })
+    const found = (await Promise.all(losses)).flat()
+    chain.broken?.throwIfAborted()
+    return found
   }
 
   /**
@@ -219,7 +256,7 @@ export class ValidatorWatch {
     const { honest } = this.#options
     const { chain } = this.#access
     const endpoints = honest.map((validator) => this.#endpoint(validator))
-    const probe = load.takesWrites ? WriteProbe.open(chain, endpoints) : null
+    const probe = WriteProbe.open(chain, endpoints, load.spares)
     let hasFailed = false
     const writing = probe?.commit(() => !hasFailed && !chain.broken?.aborted && mayWait(honest))
     // On a chain that makes blocks on demand, the write's block is the new one.
@@ -232,6 +269,7 @@ export class ValidatorWatch {
     )
     hasFailed = found.fork !== null || found.lacking.length > 0
     const hasWritten = (await writing) ?? null
+    this.#writtenHeight = probe?.writtenHeight ?? null
     chain.broken?.throwIfAborted()
     return { ...found, hasWritten }
   }
@@ -259,7 +297,25 @@ export class ValidatorWatch {
 
   async #record(): Promise<void> {
     const read = () => new Map(this.#listHeads().map((head, index) => [String(index), head]))
-    for (; !this.#isClosed; await delay(POLL_MS)) this.heights.sample(Date.now(), read)
+    for (; !this.#isClosed; await delay(POLL_MS)) {
+      const atMs = performance.now()
+      this.heights.sample(Date.now(), read)
+      this.#highest.push({ head: this.#findReader().head, atMs })
+      while ((this.#highest[1]?.atMs ?? atMs) <= atMs - LAG_MS_MAX) this.#highest.shift()
+    }
+  }
+
+  /**
+   * Lists the validators that lack blocks which another had `LAG_MS_MAX` ago. A limit in time holds
+   * at any rate of blocks.
+   */
+  #listBehind(validators: readonly number[]) {
+    const [earlier] = this.#highest
+    return validators.flatMap((validator) => {
+      const head = this.#heads[validator]?.head ?? 0
+      const blocks = this.#findReader().head - head
+      return head < (earlier?.head ?? 0) && blocks > 0 ? [{ validator, blocks }] : []
+    })
   }
 
   /** Finds the honest validator with the highest head among those that answer. */

@@ -2,14 +2,16 @@
 import { formatDuration } from '../common/duration.ts'
 import type { RunEvent } from '../result/event-shape.ts'
 import { capitalize, formatCount, formatMs } from '../result/number-text.ts'
-import { formatExitStatus, isCrash, Recovery } from '../result/program-shape.ts'
+import { formatExitStatus, isCrash, LAG_MS_MAX, Recovery } from '../result/program-shape.ts'
 import { describeProcessExit, formatValidators } from '../result/program-text.ts'
-import { findIf, type Judgement, truncateSentences } from './finding.ts'
+import { type Finding, findIf, type Judgement, truncateSentences } from './finding.ts'
 import type { JudgedRun } from './judged-run.ts'
 
 const ROUNDS_REPORTED_MIN = 3
 const NO_NEW_BLOCK =
   'The chain makes blocks only on demand, and a fault outlasted the load, so nothing shows that the chain goes on. Let the fault end during the load'
+const NO_WRITE =
+  'A fault outlasted the load, and signed.ndjson had no transaction left to show that the chain still orders them. Sign more, or let the fault end during the load'
 
 /** Judges the ends of all supervised processes: a testnet's and a program's. */
 export function judgeCrashes({ figures: { events, chain } }: JudgedRun): Judgement {
@@ -39,33 +41,64 @@ function recoveryOf({ figures }: JudgedRun): Recovery {
 }
 
 export function judgeRecovery(run: JudgedRun): Judgement {
-  const { lagging, height, reached, withinMs, clients, hasWritten } = recoveryOf(run)
-  const { events, window, chain } = run.figures
-  const isUnseen = chain?.isIdle === true && hasWritten === null
-  const hasLateFault = events.some(
-    ({ kind, atMs, untilMs = atMs }) => kind === 'fault' && untilMs >= window.toMs,
-  )
+  const { lagging, height, reached, withinMs, clients, ...rest } = recoveryOf(run)
+  const { behind = [], afterRestart = [] } = rest
   const within = `within ${formatDuration(withinMs)} of the load’s end`
   const reasons = [...Map.groupBy(lagging, ({ head }) => head)].map(([head, group]) => {
     const who = capitalize(formatValidators(group.map(({ validator }) => validator)))
     const state = typeof head === 'number' ? `stayed at block ${head}` : `gave no answer (${head})`
     return `${who} did not reach block ${height} ${within}, and ${state}`
   })
+  const unwell = new Set([...behind, ...afterRestart].map(({ validator }) => validator))
+  const lags = behind.map(({ validator, blocks }) => {
+    return `Validator ${validator} did not come within ${formatDuration(LAG_MS_MAX)} of the others ${within}, and stayed ${formatCount(blocks)} blocks behind`
+  })
+  const losses = [...Map.groupBy(afterRestart, ({ loss }) => loss)].map(([loss, group]) => {
+    const who = formatValidators(group.map(({ validator }) => validator))
+    return `After the restart that ends a load in a cluster, ${who} ${loss}`
+  })
   return {
     expected: `all have the same new block ${within}`,
-    measured: `${reached} of ${clients.length}`,
+    measured: `${reached - unwell.size} of ${clients.length}`,
     // A validator that has exited is not listed as lagging: the check of crashes gives its reason.
     findings: [
       ...findIf(reached < clients.length, 'failed', 'lagging', () => [
         ...truncateSentences(reasons, 'such validators'),
         ...describeConsensus(lagging),
       ]),
-      ...findIf(reached === clients.length && hasWritten === false, 'failed', 'noWrite', () => {
-        return `The chain took no new transaction into a block ${within}`
-      }),
-      ...findIf(isUnseen && hasLateFault, 'undecided', 'noNewBlock', () => NO_NEW_BLOCK),
+      ...findIf(lags.length > 0, 'failed', 'behind', () =>
+        truncateSentences(lags, 'such validators'),
+      ),
+      ...findIf(losses.length > 0, 'failed', 'lostAtRestart', () =>
+        truncateSentences(losses, 'such validators'),
+      ),
+      ...(reached === clients.length ? judgeLastWrite(run, within) : []),
     ],
   }
+}
+
+/** Judges the write after the load, without which new blocks may be empty for good. */
+function judgeLastWrite(run: JudgedRun, within: string): readonly Finding[] {
+  const { hasWritten } = recoveryOf(run)
+  const { events, window, chain, counts, search } = run.figures
+  const hasLateFault = events.some(
+    ({ kind, atMs, untilMs = atMs }) => kind === 'fault' && untilMs >= window.toMs,
+  )
+  const isSigned = chain?.profile === 'signed'
+  // A signed transaction may wait for an earlier one of its sender that no block has.
+  const mayBeHeldUp =
+    isSigned && (search !== null || counts.committed + counts.failed < counts.sent)
+  if (hasWritten === false && !mayBeHeldUp)
+    return findIf(true, 'failed', 'noWrite', () => {
+      return `The chain took no new transaction into a block ${within}`
+    })
+  if (hasWritten === false)
+    return findIf(true, 'undecided', 'heldUp', () => {
+      return `The chain took no new transaction into a block ${within}, but those of signed.ndjson may depend on earlier ones that no block has`
+    })
+  if (hasWritten !== null || !hasLateFault) return []
+  if (isSigned) return findIf(true, 'undecided', 'noSpare', () => NO_WRITE)
+  return findIf(chain?.isIdle === true, 'undecided', 'noNewBlock', () => NO_NEW_BLOCK)
 }
 
 /** Describes the consensus state of lagging validators, if it points to a cause. */

@@ -91,7 +91,7 @@ export const CRITERIA: readonly Criterion[] = [
   {
     name: 'recovery',
     label: 'Recovery of the validators',
-    rule: 'A program’s validators reach one new block after the load, and order one more write if it needs no signature.',
+    rule: 'A program’s validators catch up after the load, order one more write, and keep their blocks at a cluster’s restart.',
     applies: hasRecovery,
     judge: judgeRecovery,
   },

@@ -77,6 +77,7 @@ test('a budget pays for its load, and exceeds neither spendMax nor the balance',
     count: upTo(50_000),
     runs: upTo(24),
     generators: upTo(3),
+    hasSpare: fc.boolean(),
   })
   const gas = 21_000n
   const cap = 10n
@@ -95,7 +96,9 @@ test('a budget pays for its load, and exceeds neither spendMax nor the balance',
         const { accounts, perSender } = computeFundingBudget(prices, volume, chain, {
           spendMax: `${spendMax}wei`,
         })
-        const leaves = BigInt(accounts) * (perSender + gas * cap + 500n)
+        // The funder makes up to two trial transfers.
+        const own = (volume.hasSpare ? 3n : 2n) * (gas * cap + 500n)
+        const leaves = own + BigInt(accounts) * (perSender + gas * cap + 500n)
         assert.ok(leaves <= spendMax && leaves <= balance)
         assert.ok(
           BigInt(accounts) * perSender >= BigInt(volume.count + accounts) * (gas * cap + 500n),

@@ -13,7 +13,7 @@ import { evmChain, encodeQuantity } from '../../src/drivers/evm/evm-chain.ts'
 import { encodeSignedTransaction, type Hex } from '../../src/drivers/evm/signing.ts'
 
 export const GWEI = 10n ** 9n
-const HASH = `0x${'00'.repeat(32)}`
+export const hashAt = (height: number) => `0x${String(height + 1).padStart(64, '0')}`
 
 /** What a chain charges, beside a base fee. */
 export interface Charges {
@@ -35,6 +35,11 @@ export class FeeNode {
   baseFee = GWEI
   readonly balances = new Map<string, bigint>()
   pool: Transfer[] = []
+  /** The ids in each block after the genesis. */
+  readonly blocks: string[][] = []
+  /** Whether it leaves every transaction in the pool. */
+  isWedged = false
+  onMined = (id: string): unknown => this.blocks.push([id])
   /** Returns the HTTP status with which a proxy rejects a method, or null to let it through. */
   rejects: (method: string) => { status: number; retryAfter?: string } | null = () => null
   readonly #nonces = new Map<string, number>()
@@ -90,16 +95,18 @@ export class FeeNode {
 
   #answer(method: string, [first = '0x', tag]: readonly string[]): unknown {
     const { gas = 21_000n, lacks = [], reverts = false } = this.#charges
-    const number = encodeQuantity(this.#receipts.size)
+    const head = encodeQuantity(this.blocks.length)
+    const number = method === 'eth_getBlockByNumber' && first.startsWith('0x') ? first : head
     const waiting = tag === 'pending' ? this.pool.filter(({ from }) => from === first).length : 0
-    const block = { number, hash: HASH, parentHash: HASH, gasUsed: '0x0', gasLimit: '0xffffff' }
+    const hashes = { hash: hashAt(Number(number)), parentHash: hashAt(Number(number) - 1) }
+    const block = { number, ...hashes, gasUsed: '0x0', gasLimit: '0xffffff' }
     const results: Record<string, () => unknown> = {
       eth_chainId: () => '0x1',
-      eth_blockNumber: () => number,
+      eth_blockNumber: () => head,
       eth_getBlockByNumber: () => ({
         ...block,
         baseFeePerGas: encodeQuantity(this.baseFee),
-        transactions: [],
+        transactions: this.blocks[Number(number) - 1] ?? [],
       }),
       eth_maxPriorityFeePerGas: () => encodeQuantity(GWEI),
       eth_gasPrice: () => encodeQuantity(this.baseFee + 2n * GWEI),
@@ -140,6 +147,7 @@ export class FeeNode {
   }
 
   #mine({ id, from, to, nonce, cap, tip, value }: Transfer): boolean {
+    if (this.isWedged) return false
     if (cap < this.baseFee || nonce !== (this.#nonces.get(from) ?? 0)) return false
     const { gas = 21_000n, dataFee = 0n } = this.#charges
     const price = cap < this.baseFee + tip ? cap : this.baseFee + tip
@@ -148,12 +156,13 @@ export class FeeNode {
     this.balances.set(to, this.balanceOf(to) + value)
     this.#receipts.set(id, {
       transactionHash: id,
-      blockHash: HASH,
+      blockHash: hashAt(this.blocks.length + 1),
       blockNumber: '0x1',
       status: '0x1',
       gasUsed: encodeQuantity(gas),
       effectiveGasPrice: encodeQuantity(price),
     })
+    this.onMined(id)
     return true
   }
 }

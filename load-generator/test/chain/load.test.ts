@@ -14,7 +14,7 @@ import { type Hex, Key, parsePrivateKey } from '../../src/drivers/evm/signing.ts
 import { alone } from '../../src/runs/rendezvous.ts'
 import { hasRefundFailed, describeFunderMoney } from '../../src/verdict/chain-text.ts'
 import { resolveCriteria, CriteriaSpec } from '../../src/analysis/criteria.ts'
-import { FeeNode, GWEI } from './fee-node.ts'
+import { FeeNode, GWEI, hashAt } from './fee-node.ts'
 
 const ETHER = 10n ** 18n
 const SECRET = '46'.repeat(32)
@@ -130,7 +130,7 @@ test('optional methods that a proxy forbids count as missing', async (context) =
   const draft = { to: SENDER.address, value: ETHER / 2n, gas: 21_000n, fee: { cap: GWEI, tip: 0n } }
   const id = node.take(FUNDER.sign(draft, 0).wire) as Hex
   assert.equal((await refundSenders(options))?.problem, null)
-  const hash = `0x${'00'.repeat(32)}`
+  const hash = hashAt(1)
   const header = { height: 1, hash, parent: hash, transactions: 1, ids: [id], gas: null }
   const outcome = { id, failure: null, logs: [], created: undefined }
   assert.deepEqual(await evmChain.outcomes(endpoint, [header]), [[outcome]])

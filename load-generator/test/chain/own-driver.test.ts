@@ -28,8 +28,10 @@ class Log {
   refuses = (_node: string) => false
   /** Runs where a program's faults end. */
   onLoadEnd = (): unknown => undefined
-  /** The entry that a node shows. */
-  shows = (_node: string, height: number) => this.ids[height - 1]
+  /** The head that a node shows. */
+  headAt = (_node: string) => this.ids.length
+  /** The entry that a node shows. An empty one stands for an empty block. */
+  shows = (_node: string, height: number) => this.ids[height - 1] || undefined
 
   async listen(context: TestContext): Promise<string[]> {
     const server = createServer((request, response) => {
@@ -38,7 +40,7 @@ class Log {
       if (method === 'put' && !this.drops(this.puts.push(word)))
         this.ids.push(word, ...this.adds(this.puts.length))
       const ids = method === 'block' ? [this.shows(node, Number(word)) ?? []].flat() : []
-      response.end(JSON.stringify({ head: this.ids.length, ids }))
+      response.end(JSON.stringify({ head: this.headAt(node), ids }))
     })
     await once(server.listen(0, '127.0.0.1'), 'listening')
     context.after(() => server.close().closeAllConnections())
@@ -70,7 +72,7 @@ async function load(context: TestContext, log: Log, changes = '', rate = 10) {
     inputs: {
       endpoints: await log.listen(context),
       names: ['one', 'two'],
-      beforeReview: async () => log.onLoadEnd(),
+      afterLoad: async () => log.onLoadEnd(),
     },
     arrivals: { process: 'constant', schedule: [{ rate, forMs: 3_000 }] },
     criteria: resolveCriteria(CriteriaSpec.parse({})),
@@ -249,17 +251,79 @@ describe('blocks that a load did not count', { concurrency: true }, () => {
   })
 })
 
+async function watchLog(context: TestContext, log: Log) {
+  const driverFile = writeDriver(context)
+  const endpoints = await log.listen(context)
+  const watched = { kind: driverFile, driverFile, endpoints, honest: [0, 1] }
+  const watch = await ValidatorWatch.start({ ...watched, onHead: () => undefined })
+  context.after(() => watch.close())
+  return watch
+}
+
+describe('the recovery of a system with fast blocks', { concurrency: true }, () => {
+  /** Waits for two nodes with a block every 10 ms, of which the second shows each one later. */
+  async function recover(context: TestContext, lagMs: number) {
+    const log = new Log()
+    const madeMs: number[] = []
+    const timer = setInterval(() => (madeMs[log.ids.push('') - 1] = performance.now()), 10)
+    context.after(() => clearInterval(timer))
+    log.headAt = (node) =>
+      madeMs.findLastIndex((atMs) => node === '0' || atMs < performance.now() - lagMs) + 1
+    const watch = await watchLog(context, log)
+    const untilMs = performance.now() + 15_000
+    const end = { height: 0, finalized: -1, isIdle: false, spares: [] }
+    const { recovery } = await watch.recover(end, () => performance.now() < untilMs)
+    return [recovery.reached, recovery.behind?.map(({ validator }) => validator)]
+  }
+
+  test('allows a node to be a second behind', async (context) =>
+    assert.deepEqual(await recover(context, 1_000), [2, []]))
+
+  test('names a node that reaches every block, but stays far behind', async (context) =>
+    assert.deepEqual(await recover(context, 7_000), [2, [1]]))
+})
+
+describe('a restart after the recovery', { concurrency: true }, () => {
+  /** Lists what two nodes have lost of two old blocks, that of the write, and an empty one. */
+  async function restart(context: TestContext, befall: (log: Log) => unknown, pollsMax = 4) {
+    const log = new Log()
+    log.ids.push('a', 'b')
+    log.adds = () => ['']
+    const watch = await watchLog(context, log)
+    const end = { height: 2, finalized: -1, isIdle: true, spares: 'unsigned' } as const
+    const { recovery } = await watch.recover(end, () => !context.signal.aborted)
+    let polls = 0
+    const losses = await watch.checkRestart(recovery, async () => {
+      befall(log)
+      return () => polls++ < pollsMax
+    })
+    return losses.map(({ validator, loss }) => `${validator} ${loss}`)
+  }
+
+  test('may take a node some time', async (context) => {
+    const startLate = (log: Log, readyMs = performance.now() + 1_000) =>
+      (log.headAt = () => (performance.now() < readyMs ? 0 : log.ids.length))
+    assert.deepEqual(await restart(context, startLate, 100), [])
+  })
+
+  test('must not lose the ledger', async (context) => {
+    const losses = await restart(context, (log) => log.ids.splice(0))
+    assert.deepEqual(losses, ['0 no longer had block 3', '1 no longer had block 3'])
+  })
+
+  test('must not replace it by as many empty blocks', async (context) => {
+    const losses = await restart(context, (log) => log.ids.fill(''))
+    assert.deepEqual(losses, ['0 had another block 3', '1 had another block 3'])
+  })
+})
+
 describe('the recovery of a system that makes blocks on demand', { concurrency: true }, () => {
   /** Waits for two nodes that had five blocks, of which the load saw two, for a number of polls. */
   async function recover(context: TestContext, log: Log, pollsMax = Infinity) {
     log.ids.push('a', 'b', 'c', 'd', 'e')
-    const driverFile = writeDriver(context)
-    const endpoints = await log.listen(context)
-    const watched = { kind: driverFile, driverFile, endpoints, honest: [0, 1] }
-    const watch = await ValidatorWatch.start({ ...watched, onHead: () => undefined })
-    context.after(() => watch.close())
+    const watch = await watchLog(context, log)
     let polls = 0
-    const end = { height: 2, finalized: -1, isIdle: true, takesWrites: true }
+    const end = { height: 2, finalized: -1, isIdle: true, spares: 'unsigned' } as const
     return watch.recover(end, () => polls++ < pollsMax)
   }
 

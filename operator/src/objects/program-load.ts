@@ -21,7 +21,8 @@ const ENDING_SECONDS = 600
 
 /** The seconds that a run of a program may take beyond those of any load. */
 export function countProgramSeconds({ catchUp = CATCH_UP }: Program): number {
-  return Math.ceil((2 * durationMs(catchUp)) / 1_000) + ENDING_SECONDS
+  // For the first block, for the recovery, and for the restart after it.
+  return Math.ceil((3 * durationMs(catchUp)) / 1_000) + ENDING_SECONDS
 }
 
 /**

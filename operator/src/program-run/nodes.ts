@@ -10,6 +10,8 @@ import type { ScriptRun } from '../program/validator-script.ts'
 export interface ProgramNodes {
   /** The URL of each validator's RPC. */
   readonly urls: readonly string[]
+  /** Whether the validators start again after `shutDown`, since their testnet outlives the run. */
+  readonly restarts: boolean
   /** Lists the runs of all validators' scripts, each validator's in their order. */
   listRuns(): Promise<readonly ScriptRun[]>
   /** Lists for each validator the peers that it has heard from; null if that is unknown. */

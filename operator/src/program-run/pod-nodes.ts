@@ -110,6 +110,7 @@ interface PodNodesOptions extends Pick<ProgramLoad, 'partitions'> {
 /** The validators of a program in pods. The caller closes it. */
 export class PodNodes implements ProgramNodes {
   readonly urls: readonly string[]
+  readonly restarts = true
   readonly #followed: readonly FollowedAgent[]
   readonly #options: PodNodesOptions
   readonly #failures: string[] = []

@@ -64,9 +64,9 @@ export class ProgramLogs {
       const from = stop?.atByte ?? Math.max(fromByte, name === String(validator) ? lastBlock : 0)
       return { validator: name, from, until, hasEnded: true }
     })
-    const { lagging = [], silent = [], finality = null } = recovery ?? {}
+    const { lagging = [], silent = [], finality = null, afterRestart = [] } = recovery ?? {}
     const lastGood = [
-      ...lagging.map(({ validator }) => ({ validator, height: Infinity })),
+      ...[...lagging, ...afterRestart].map(({ validator }) => ({ validator, height: Infinity })),
       ...(silent ?? []).map(({ validator, lastSigned }) => ({
         validator,
         height: lastSigned ?? 0,

@@ -2,7 +2,7 @@
  * A run of `spec.program`, which is another chain's node, on one machine and in a cluster alike.
  * Its validators have a first block, take a load under faults and the program's upgrades
  * (`program-upgrades.ts`), and have to recover. Then the script `check` runs, and the validators
- * are asked to stop.
+ * are asked to stop. In a cluster they then start again, and must still have their blocks.
  *
  * `ProgramNodes` (`nodes.ts`) tells of their processes, and the load generator's `ValidatorWatch`
  * asks the chain about them. `program-events.ts` turns the observations of both into the parts of
@@ -10,7 +10,7 @@
  * twice with its key, a twin, gets no load and need not recover.
  */
 import type { LoadFigures, ProgramResult, Recovery } from '@shardnet/load-generator'
-import { ValidatorWatch } from '@shardnet/load-generator/chain'
+import { type Spares, ValidatorWatch } from '@shardnet/load-generator/chain'
 import {
   ChainInputError,
   type ChainInputs,
@@ -108,12 +108,12 @@ async function carryOut(run: Run) {
   const { program, nodes, upgrades, watch, signal } = run
   await awaitFirstBlock(run)
   await refuseOutsiders(run)
-  const { figures, beganMs, ended, found } = await measure(run)
+  const { figures, beganMs, ended, found: recovered } = await measure(run)
   const startedAtMs = Date.parse(figures.startedAt)
-  const check = await runCheck(run, found)
+  const check = await runCheck(run, recovered)
   await upgrades.finish()
   const validatorHeights = watch.heights.columns(startedAtMs)
-  if (!signal.aborted) await shutDown(run)
+  const found = signal.aborted ? recovered : await stopValidators(run, recovered)
   const runs = await nodes.listRuns()
   const result: ProgramResult = {
     ...(program.tolerates && { tolerates: program.tolerates }),
@@ -212,22 +212,28 @@ async function measure(run: Run) {
     begun.catch(() => undefined) // It is awaited after the load.
   }
   let ending: ReturnType<typeof endLoad> | undefined
-  const beforeReview = (figures: LoadFigures) => (ending ??= endLoad(run, figures, begun))
-  const inputs = { ...run.supplied, ...describeEndpoints(nodes.urls, honest), beforeReview }
+  const afterLoad = (figures: LoadFigures, spares: Spares) =>
+    (ending ??= endLoad(run, figures, spares, begun))
+  const inputs = { ...run.supplied, ...describeEndpoints(nodes.urls, honest), afterLoad }
   const figures = await run.measure(inputs, onElapsed).catch(async (error: unknown) => {
     if (begun === undefined && !run.signal.aborted) await refuseCrash(run)
     throw error
   })
   const beganMs = (figures.search && firstTrialMs) ?? Date.parse(figures.startedAt)
-  return { figures, beganMs, ...(await beforeReview(figures)) }
+  return { figures, beganMs, ...(await afterLoad(figures, [])) }
 }
 
-async function endLoad(run: Run, figures: LoadFigures, begun: Promise<unknown> | undefined) {
+async function endLoad(
+  run: Run,
+  figures: LoadFigures,
+  spares: Spares,
+  begun: Promise<unknown> | undefined,
+) {
   await begun
   const startMs = Date.parse(figures.startedAt)
   const { fromMs, toMs } = figures.window
   const ended = await run.nodes.endLoad({ fromMs: startMs + fromMs, untilMs: startMs + toMs })
-  return { ended, found: figures.interrupted ? null : await recover(run, figures) }
+  return { ended, found: figures.interrupted ? null : await recover(run, figures, spares) }
 }
 
 /** Describes the given validators as the endpoints of a load. */
@@ -240,7 +246,7 @@ export function describeEndpoints(urls: readonly string[], validators: readonly 
 }
 
 /** Waits for the validators to catch up after the load; null if that is interrupted. */
-async function recover(run: Run, figures: LoadFigures): Promise<Recovered | null> {
+async function recover(run: Run, figures: LoadFigures, spares: Spares): Promise<Recovered | null> {
   const { watch, upgrades, signal, catchUpMs: withinMs } = run
   const untilMs = performance.now() + withinMs
   const isGone = (validator: number) => upgrades.isGone(validator)
@@ -250,7 +256,7 @@ async function recover(run: Run, figures: LoadFigures): Promise<Recovered | null
       height: figures.shards[0]?.heightLast ?? 0,
       finalized: figures.chain?.finalized?.heightLast ?? -1,
       isIdle: figures.chain?.isIdle === true,
-      takesWrites: !['signed', 'none'].includes(figures.chain?.profile ?? 'none'),
+      spares,
     },
     (lacking) =>
       !signal.aborted &&
@@ -262,16 +268,39 @@ async function recover(run: Run, figures: LoadFigures): Promise<Recovered | null
   return { recovery: { ...recovery, lagging, withinMs }, fork }
 }
 
+function hasRecovered({ honest }: Run, found: Recovered | null): found is Recovered {
+  return found?.fork === null && found.recovery.reached === honest.length
+}
+
 /** Runs the script `check`, if there is one and all honest validators caught up without a fork. */
-async function runCheck({ program, nodes, honest, phase, signal }: Run, found: Recovered | null) {
-  const isReady = found?.fork === null && found.recovery.reached === honest.length
-  if (program.check === undefined || !isReady) return null
+async function runCheck(run: Run, found: Recovered | null) {
+  const { program, nodes, honest, phase, signal } = run
+  if (program.check === undefined || !hasRecovered(run, found)) return null
   phase('Running the check')
   const { endpoints } = describeEndpoints(nodes.urls, honest)
   const ended = await awaitScriptExit(nodes.check(endpoints), signal)
   if (signal.aborted) return null
   if (typeof ended === 'string') return { end: ended, message: '' }
   return { end: ended.end, message: readScriptError(ended.log) }
+}
+
+/**
+ * Stops the validators. Where they start again, it adds to their recovery what they have lost by
+ * that, or returns null if the wait for them is interrupted.
+ */
+async function stopValidators(run: Run, found: Recovered | null): Promise<Recovered | null> {
+  const { nodes, watch, phase, signal } = run
+  if (!nodes.restarts || !hasRecovered(run, found)) {
+    await shutDown(run)
+    return found
+  }
+  const afterRestart = await watch.checkRestart(found.recovery, async () => {
+    await shutDown(run)
+    phase('Waiting for the validators to start again')
+    const untilMs = performance.now() + run.catchUpMs
+    return () => !signal.aborted && performance.now() < untilMs
+  })
+  return signal.aborted ? null : { ...found, recovery: { ...found.recovery, afterRestart } }
 }
 
 async function shutDown({ nodes, phase, signal }: Run): Promise<void> {

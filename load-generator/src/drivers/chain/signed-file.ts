@@ -5,6 +5,8 @@ import { parseJsonOrNull } from '../../common/parsed-json.ts'
 import type { Chain, Signed, Source } from './chain.ts'
 
 const Line = z.object({ raw: z.string().min(1), sender: z.string().nullish() })
+/** The most transactions of a file that are tried after a load, since some may be refused. */
+const SPARES_MAX = 16
 const FORM =
   'a JSON object on each line, with raw as 0x and hex or as base64, and optionally sender'
 
@@ -44,6 +46,12 @@ function decodeRaw(raw: string): Buffer | null {
     : [raw, 'base64' as const]
   const bytes = Buffer.from(text, encoding)
   return bytes.length > 0 && bytes.toString(encoding) === text ? bytes : null
+}
+
+/** Takes the first transactions that a load has left in such a source. */
+export async function takeSpares(source: Source, signal: AbortSignal): Promise<readonly Signed[]> {
+  await source.begin(0, signal)
+  return Array.from({ length: SPARES_MAX }, () => source.next() ?? []).flat()
 }
 
 /**

@@ -1,6 +1,8 @@
+import { must } from '@shardnet/protocol/primitives'
 import { setTimeout as delay } from 'node:timers/promises'
+import type { Spares } from '../../workload/profiles/chain-spec.ts'
 import { awaitAnswerBriefly } from './catch-up.ts'
-import type { Chain, Source } from './chain.ts'
+import type { Chain, Encoded } from './chain.ts'
 import { type Endpoint, RpcError } from './endpoint.ts'
 
 const POLL_MS = 100
@@ -14,24 +16,36 @@ const AFTER_LOAD = { index: 1_000_000_000, of: 1 }
  * writes to each node in turn until a block has one of its writes.
  */
 export class WriteProbe {
+  /** The height of the block that has one of the writes; null until that was read. */
+  writtenHeight: number | null = null
   readonly #chain: Chain
-  readonly #source: Source
   readonly #endpoints: readonly Endpoint[]
-  readonly #ids = new Set<string>()
+  readonly #next: (attempt: number) => Encoded | null | undefined
+  /** The ids of the writes, each with whether a node has taken it. */
+  readonly #ids = new Map<string, boolean>()
   /** The height of the last block that has none of the writes; null until a node has answered. */
   #height: number | null = null
+  #attempts = 0
   #dueMs = 0
 
-  /** Creates a probe for a chain's nodes; null if its transactions need a funded account. */
-  static open(chain: Chain, endpoints: readonly Endpoint[]): WriteProbe | null {
-    const source = chain.openSource?.(AFTER_LOAD)
-    return source === undefined ? null : new WriteProbe(chain, source, endpoints)
+  /** Creates a probe for a chain's nodes; null if there is nothing to write. */
+  static open(chain: Chain, endpoints: readonly Endpoint[], spares: Spares): WriteProbe | null {
+    if (spares !== 'unsigned') {
+      const repeat = (attempt: number) => spares[attempt % spares.length]
+      return spares.length === 0 ? null : new WriteProbe(chain, endpoints, repeat)
+    }
+    const source = must(chain.openSource?.(AFTER_LOAD), 'the chain makes its own transactions')
+    return new WriteProbe(chain, endpoints, () => source.next())
   }
 
-  private constructor(chain: Chain, source: Source, endpoints: readonly Endpoint[]) {
+  private constructor(
+    chain: Chain,
+    endpoints: readonly Endpoint[],
+    next: (attempt: number) => Encoded | null | undefined,
+  ) {
     this.#chain = chain
-    this.#source = source
     this.#endpoints = endpoints
+    this.#next = next
   }
 
   /** Returns whether a write came into a block before `mayWait` returned false. */
@@ -39,18 +53,27 @@ export class WriteProbe {
     for (; ; await delay(POLL_MS)) {
       if (await this.#readNewBlocks()) return true
       if (!mayWait()) return false
-      if (this.#height !== null && performance.now() >= this.#dueMs) await this.#write()
+      if (this.#height === null || performance.now() < this.#dueMs) continue
+      if (await this.#write()) return true
     }
   }
 
-  async #write(): Promise<void> {
-    const endpoint = this.#endpoints[this.#ids.size % this.#endpoints.length]
-    const transaction = this.#source.next()
-    if (endpoint === undefined || transaction === null) return
-    this.#ids.add(transaction.id)
+  /**
+   * Submits a write. Returns whether a node says that an earlier copy has used its nonce, since a
+   * reorganisation may have put that into a block at a height that was already read.
+   */
+  async #write(): Promise<boolean> {
+    const endpoint = this.#endpoints[this.#attempts % this.#endpoints.length]
+    const transaction = this.#next(this.#attempts++)
+    if (endpoint === undefined || !transaction) return false
+    const wasTaken = this.#ids.getOrInsert(transaction.id, false)
     const answers = await awaitAnswerBriefly(this.#chain.submit(endpoint, [transaction]))
-    const isAccepted = !(answers instanceof RpcError) && answers[0]?.kind === 'accepted'
-    if (isAccepted) this.#dueMs = performance.now() + PATIENCE_MS
+    const kind = answers instanceof RpcError ? undefined : answers[0]?.kind
+    if (kind === 'accepted' || kind === 'known') {
+      this.#ids.set(transaction.id, true)
+      this.#dueMs = performance.now() + PATIENCE_MS
+    }
+    return wasTaken && kind === 'nonceUsed'
   }
 
   /** Reads the unread blocks of the node that has the most. Returns whether one has a write. */
@@ -64,13 +87,16 @@ export class WriteProbe {
     for (this.#height ??= best.head; this.#height < best.head; this.#height++) {
       const ids = await awaitAnswerBriefly(this.#readIds(best.endpoint, this.#height + 1))
       if (ids instanceof RpcError) return false
-      if (ids.some((id) => this.#ids.has(id))) return true
+      if (!ids.some((id) => this.#ids.has(id))) continue
+      this.writtenHeight = this.#height + 1
+      return true
     }
     return false
   }
 
   async #readIds(endpoint: Endpoint, height: number): Promise<readonly string[]> {
     const headers = await this.#chain.headers(endpoint, [height])
+    if (headers[0]?.ids !== undefined) return headers[0].ids
     return (await this.#chain.outcomes(endpoint, headers)).flat().map(({ id }) => id)
   }
 }

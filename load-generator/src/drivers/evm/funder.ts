@@ -30,6 +30,7 @@ import {
 } from '../../workload/profiles/chain-spec.ts'
 import { LoadError } from '../../common/network.ts'
 import type { Money } from '../../result/chain-shape.ts'
+import type { Encoded } from '../chain/chain.ts'
 import { type Endpoint, RpcError, catchRpcError } from '../chain/endpoint.ts'
 import {
   askAnyEndpoint,
@@ -171,6 +172,15 @@ export class Funder {
     const token = profile === 'erc20' ? await this.#issueToken(prices, senders, signal) : {}
     await this.#awaitEndpoints()
     return { profile, accounts, perSender, draft: { ...draft, ...token } }
+  }
+
+  /**
+   * Signs a transfer of the funder to itself, for after the load. No transaction of the load can
+   * hold it up, and its one nonce lets it be paid only once. Call this after `fund`.
+   */
+  async signSpare({ fundingGas: gas, draft: { fee } }: Prices): Promise<Encoded> {
+    const [nonce = 0] = await readNonces(this.#network, [this.#key])
+    return this.#key.sign({ to: this.#key.address, gas, fee }, nonce)
   }
 
   /**

@@ -74,6 +74,8 @@ export interface Volume {
   /** The maximum number of runs; above one only for a search. */
   readonly runs: number
   readonly generators: number
+  /** Whether the funder makes one more transfer after the load. */
+  readonly hasSpare?: boolean
 }
 
 /** The funder's planned spending on a load, in wei. */
@@ -159,7 +161,7 @@ function scaleExtraFee(data: Hex, ofTransfer: bigint): bigint {
  */
 export function computeFundingBudget(
   prices: Prices,
-  { peakRate, count, runs, generators }: Volume,
+  { peakRate, count, runs, generators, hasSpare }: Volume,
   { blockMs, funder }: { readonly blockMs: number; readonly funder: string },
   spec: Pick<ChainSpec, 'accounts' | 'spendMax'>,
 ): Budget {
@@ -179,7 +181,7 @@ export function computeFundingBudget(
     extraFee: scaleExtraFee(TOKEN_CODE, extraFee),
   }
   const token = tokenGas > 0n ? computeMaxCost(deployment) + senders * computeMaxCost(draft) : 0n
-  const setUp = clearing + token + (REHEARSALS + senders) * transfer
+  const setUp = clearing + token + (REHEARSALS + senders + (hasSpare ? 1n : 0n)) * transfer
   const computeTotal = (all: number) =>
     setUp + senders * (computeSenderFunds(draft, all + unmeasured, accounts) + transfer)
   const least = computeTotal(count)

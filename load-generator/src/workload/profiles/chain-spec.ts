@@ -112,6 +112,14 @@ export class ChainInputError extends Error {
   }
 }
 
+/**
+ * The encoded transactions that a load has left for a write after it, which may be sent more than
+ * once; or `unsigned` if the chain's own source can make new ones.
+ */
+export type Spares =
+  | readonly { readonly id: string; readonly wire: string; readonly bytes: number }[]
+  | 'unsigned'
+
 /** The inputs of a load that are kept out of {@link ChainSpec} because they may be secret. */
 export interface ChainInputs {
   readonly endpoints: readonly string[]
@@ -122,8 +130,11 @@ export interface ChainInputs {
    * fork and no mistake, and their money is worth nothing.
    */
   readonly isOneNetwork?: boolean
-  /** Ends the faults and awaits the nodes' recovery, before a driver's blocks are read again. */
-  readonly beforeReview?: (figures: LoadFigures) => Promise<unknown>
+  /**
+   * Ends the faults and awaits the nodes' recovery, before a refund and before a driver's blocks
+   * are read again. A funder pays for one of the spare transactions.
+   */
+  readonly afterLoad?: (figures: LoadFigures, spares: Spares) => Promise<unknown>
   /** HTTP headers for all endpoints, each as `Name: value`. */
   readonly headers?: readonly string[]
   /** The funder's private key, in hexadecimal. */

@@ -108,6 +108,12 @@ describe('a load on a program in pods', () => {
     assert.match(`${code} ${output}`, /^1 .*FAILED: The agreement check/s)
   })
 
+  test('etcd fails if the restart after the load forgets the writes', async (context) => {
+    const { code, output } = await type(context, plant('forgets'), ['faults=[]'])
+    const lost = /^1 .*FAILED: After the restart .*, validators 0, 1, 2 no longer had block \d+/s
+    assert.match(`${code} ${output}`, lost)
+  })
+
   test('a driver loads a system that already runs', async (context) => {
     const url = 'http://0.0.0.0:2379'
     const command = `etcd --data-dir /data/etcd --listen-client-urls ${url} --advertise-client-urls ${url}`
