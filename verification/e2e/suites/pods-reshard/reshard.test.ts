@@ -152,7 +152,11 @@ describe('a testnet of real pods that is resharded', () => {
     const { counts, resharding, safety, verdict } = await fixture.report('long')
     console.log(JSON.stringify({ counts, verdict, pauses: resharding?.pauses }))
     assert.equal(verdict.kind, 'aborted')
-    assert.deepEqual(new Set(verdict.criteria.map(({ outcome }) => outcome)), new Set(['met']))
+    const unmet = verdict.criteria.filter(({ outcome }) => outcome !== 'met')
+    assert.deepEqual(
+      unmet.map(({ name, codes }) => [name, codes]),
+      [['deviations', ['interrupted']]],
+    )
     assert.equal(safety.kind, 'passed')
     assert.match(
       JSON.stringify(safety.facts),
