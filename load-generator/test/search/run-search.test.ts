@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import { findRunProblems } from '../../src/drivers/shardnet/feasibility.ts'
 import type { OpenDriver } from '../../src/engine/driver.ts'
 import type { ChainObservation } from '../../src/result/chain-shape.ts'
+import { addRollCall } from '../../src/runs/roll-call.ts'
 import { findKnee } from '../../src/search/run-search.ts'
 import { planSearch, resolveSearchRequest, SearchSpec } from '../../src/search/search-spec.ts'
 import { judgeRun } from '../../src/verdict/verdict.ts'
@@ -90,23 +91,15 @@ test('a search is aborted by a resharding that only an event of its chain shows'
 
 test('a search does not pass if a validator fell silent after the trial that it shows', async (t) => {
   useSimulatedTime(t)
-  let hasOverloadBegun = false
+  const searched = await findKnee(idealChain({ blockMs: 100, seed: 1 }), OPTIONS)
+  assert.equal(judgeRun(searched, []).verdict.kind, 'passed')
   // A socket cannot follow simulated time.
-  t.mock.method(globalThis, 'fetch', ({ host }: URL) => {
-    const status = hasOverloadBegun && host === 'validator-1.invalid' ? 503 : 200
-    return Promise.resolve(new Response('', { status }))
-  })
-  const figures = await findKnee(idealChain({ blockMs: 100, seed: 1 }), {
-    ...OPTIONS,
-    ...planSearch(resolveSearchRequest(SearchSpec.parse({ rateMin: 20, rateMax: 40 }))),
-    targets: [0, 1].map((validator) => {
-      return { shard: 0, validator, httpAddress: `validator-${validator}.invalid` }
-    }),
-    onPhase: () => (hasOverloadBegun = true),
-  })
+  t.mock.method(globalThis, 'fetch', () => Promise.resolve(new Response('', { status: 503 })))
+  const targets = [{ shard: 0, validator: 1, httpAddress: 'validator-1.invalid:1' }]
+  const figures = await addRollCall(searched, targets, OPTIONS.signal)
   const { kind, reasons } = judgeRun(figures, []).verdict
   assert.equal(kind, 'undecided')
-  assert.match(reasons.join(), /Validator 0\/1 no longer answered/)
+  assert.match(reasons.join(), /Validator 0\/1 did not answer/)
 })
 
 test('a signed file that the first trial would use up is refused before the start', () => {

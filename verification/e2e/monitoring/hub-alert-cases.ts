@@ -204,7 +204,7 @@ export const hubAlertCases: readonly AlertCase[] = [
     title: 'what was spent stays when machines are removed, but not for a new Cluster of the name',
     series: {
       [`shardnet_cluster_price_per_hour_dollars{${HUB}, member="east"}`]: '1000x24 1x60',
-      [`shardnet_cluster_created_timestamp_seconds{${HUB}, member="east"}`]: '0x60 900x24',
+      [`shardnet_cluster_created_timestamp_seconds{${HUB}, member="east"}`]: '0x60 910x24',
       'cluster:shardnet_budget:total': '100x84',
     },
     expected: [
