@@ -110,7 +110,8 @@ describe('a load on a program in pods', () => {
 
   test('etcd fails if the restart after the load forgets the writes', async (context) => {
     const { code, output } = await type(context, plant('forgets'), ['faults=[]'])
-    const lost = /^1 .*FAILED: After the restart .*, validators 0, 1, 2 no longer had block \d+/s
+    // An empty member refuses to start if the others already know it, which depends on their order.
+    const lost = /^1 .*FAILED: After the restart .*, validators? [\d, ]+(no longer had|gave no)/s
     assert.match(`${code} ${output}`, lost)
   })
 
