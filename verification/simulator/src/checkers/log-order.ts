@@ -121,6 +121,9 @@ export class LogOrder {
     if (![...ordered].every((digest) => names.has(digest))) report('all that its blocks name')
     const left = ownBatches.filter((header) => !ordered.has(batchDigestOf(header)))
     const renewed = group.flatMap((one) => (one.kind === 'batch' ? one.signed.header.bodyHash : []))
+    // The next proposer may propose in the same step, and then makes one new batch of its parcels.
+    const isLastNew = ownBatches.every(({ bodyHash }) => bodyHash !== renewed.at(-1))
+    if (isLastNew && group.some(({ kind }) => kind === 'proposal')) renewed.pop()
     if (mayDropBatches && renewed.length === 0) return
     if (left.map(({ bodyHash }) => bodyHash).join() !== renewed.join())
       report('exactly its own unordered batches')
