@@ -105,6 +105,11 @@ test('a healthy testnet passes at once, and one with a frozen validator fails af
   assert.deepEqual(verdict.reasons, ['Validator 0/3 did not answer within 30s of the load’s end'])
 })
 
+test('an oversized answer counts as none', async (t) => {
+  const courses = { '0/3': () => ({ ...LEVEL, softwareVersion: 'x'.repeat(20_000) }) }
+  assert.equal(await startJudging(t)({ courses }), 'failed stuck')
+})
+
 test('every validator of a large testnet is asked', async (t) => {
   const judge = startJudging(t)
   const courses = { '1/299': () => null }

@@ -6,7 +6,7 @@
  */
 import { nullIfCallFailed, RpcClient } from '@shardnet/client/rpc'
 import type { Target } from '@shardnet/node/follow'
-import { type Answer, measureCpuStarvation } from '@shardnet/node/observe'
+import { type Answer, measureCpuStarvation, STATUS_BYTES_MAX } from '@shardnet/node/observe'
 import { seatName } from '@shardnet/protocol/wire'
 import type { LoadFigures } from '../result/result.ts'
 import type { StuckValidator } from '../result/roll-call-shape.ts'
@@ -79,7 +79,7 @@ async function callOnce(
 
 function fetchStatus({ httpAddress }: Target, signal: AbortSignal): Promise<Answer | null> {
   return new RpcClient(httpAddress)
-    .status({ signal, timeoutMs: ANSWER_MS })
+    .status({ signal, timeoutMs: ANSWER_MS, answerBytesMax: STATUS_BYTES_MAX })
     .catch((error: unknown) => (signal.aborted ? null : nullIfCallFailed(error)))
 }
 

@@ -27,7 +27,7 @@ export {
   excludeLoopback,
   canConnect,
 } from './link-survey.ts'
-export { Poller, type PollTarget } from './poll.ts'
+export { Poller, type PollTarget, STATUS_BYTES_MAX } from './poll.ts'
 export {
   EVERY_SHARD_COMMITS,
   describeActiveFault,

@@ -13,7 +13,8 @@ export interface PollTarget {
 }
 
 const ANSWER_MS = 3_000
-const ANSWER_BYTES_MAX = 16_384
+/** The largest answer to `shardnet_status` that is read. */
+export const STATUS_BYTES_MAX = 16_384
 
 /** Polls `shardnet_status`, which wakes no sleeping shard, and keeps each validator's history. */
 export class Poller {
@@ -61,7 +62,7 @@ async function fetchReply({ address, networkId }: PollTarget, timeoutMs: number)
   // A supervisor that never polls does not pay for loading the client.
   const { RpcCallError, RpcClient } = await import('@shardnet/client/rpc')
   try {
-    const limits = { timeoutMs, answerBytesMax: ANSWER_BYTES_MAX }
+    const limits = { timeoutMs, answerBytesMax: STATUS_BYTES_MAX }
     const answer = await new RpcClient(address).status(limits)
     return answer.networkId === (networkId ?? answer.networkId) ? answer : 'refused'
   } catch (error) {
