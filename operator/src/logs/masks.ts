@@ -95,7 +95,7 @@ export class Masks {
     this.#pattern = undefined
   }
 
-  /** Masks whole lines of any encoding. */
+  /** Replaces the private texts in whole lines of a log by masks, and keeps all other bytes. */
   maskBytes(bytes: Buffer): Buffer {
     // One text may begin with another.
     this.#pattern ??= new RegExp(
@@ -110,7 +110,7 @@ export class Masks {
     return Buffer.from(masked, 'latin1')
   }
 
-  /** Masks a text. */
+  /** Replaces the private texts in a string by masks. */
   readonly maskText = (text: string): string => this.maskBytes(Buffer.from(text)).toString()
 
   /** Masks the fields of a result that can quote a script or an application. */

@@ -5,7 +5,7 @@ import { parseJsonOrNull } from '../../common/parsed-json.ts'
 import type { Chain, Signed, Source } from './chain.ts'
 
 const Line = z.object({ raw: z.string().min(1), sender: z.string().nullish() })
-/** The most transactions of a file that are tried after a load, since some may be refused. */
+/** The most unsent transactions of a signed file that are tried as the write after a load. */
 const SPARES_MAX = 16
 const FORM =
   'a JSON object on each line, with raw as 0x and hex or as base64, and optionally sender'
@@ -48,7 +48,7 @@ function decodeRaw(raw: string): Buffer | null {
   return bytes.length > 0 && bytes.toString(encoding) === text ? bytes : null
 }
 
-/** Takes the first transactions that a load has left in such a source. */
+/** Takes the first transactions of a signed file that the load has not sent. */
 export async function takeSpares(source: Source, signal: AbortSignal): Promise<readonly Signed[]> {
   await source.begin(0, signal)
   return Array.from({ length: SPARES_MAX }, () => source.next() ?? []).flat()

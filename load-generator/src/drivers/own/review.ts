@@ -11,7 +11,7 @@ import { catchRpcError, type Endpoint, RpcError } from '../chain/endpoint.ts'
 import { searchFork } from './fork-search.ts'
 import type { BlockDigest, SeenBlocks } from './seen-blocks.ts'
 
-/** The time in which a node may catch up, and the least for reading, in times for one answer. */
+/** The wait for nodes to catch up, and the least time for reading, as multiples of `answerMs`. */
 const ANSWERS = { catchUp: 3, reading: 12 }
 /** The most blocks from before the load that are compared. */
 const EARLIER_MAX = 1_000
