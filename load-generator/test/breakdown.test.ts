@@ -174,6 +174,16 @@ test('the report marks the slow validator, and does not blame the network for a 
   assert.match(describeStandout(paused.breakdown) ?? '', /^Validator 0\/2 was stopped or cut off/)
 })
 
+test('the wait for the end of an outage is blamed on no step', () => {
+  const breakdown = breakDown({ '.*': { batchingMs: 900, latencyMs: 1_000 } })
+  const figures = { ...exampleFigures(), breakdown }
+  const from = new Date(Date.parse(figures.startedAt) + 9_000).toISOString()
+  const judge = (...stopped: string[]) =>
+    judgeRun(figures, [{ kind: 'fault', from, text: 'partition', stopped }]).breakdown?.standout
+  assert.deepEqual(judge('0/2'), { kind: 'step', step: 'batching' })
+  assert.equal(judge('0/1', '0/2'), null)
+})
+
 test('a comparison shows the steps that changed, and the part that stood out', () => {
   const side = (changes: Parameters<typeof breakDown>[0]) => [
     { name: 'run', result: judgeRun({ ...exampleFigures(), breakdown: breakDown(changes) }) },

@@ -95,16 +95,20 @@ function applyDisturbances(run: JudgedRun): LoadFigures {
     ...figures,
     steadyState,
     bottleneck,
-    ...reviseBreakdown(figures),
+    ...reviseBreakdown(figures, steadyState.isDisturbed),
     resharding: resharding && { ...resharding, stages },
   }
 }
 
-/** A validator's metrics cannot tell a pause or a partition from a slow network, but events can. */
-function reviseBreakdown({ breakdown, events, window }: LoadFigures) {
-  const standout = breakdown?.standout
-  if (breakdown === undefined || standout?.kind !== 'validator') return {}
-  if (standout.cause === 'cpu') return {}
+/**
+ * Corrects the slow part by the events. Metrics cannot tell a pause or a partition from a slow
+ * network, nor the wait for the end of an outage from a slow step.
+ */
+function reviseBreakdown({ breakdown, events, window }: LoadFigures, hadOutage: boolean) {
+  if (breakdown === undefined) return {}
+  const { standout } = breakdown
+  if (standout?.kind === 'step' && hadOutage) return { breakdown: { ...breakdown, standout: null } }
+  if (standout?.kind !== 'validator' || standout.cause === 'cpu') return {}
   const wasStopped = events.some(
     ({ stopped = [], atMs, untilMs = atMs }) =>
       stopped.includes(standout.name) && atMs <= window.toMs && untilMs >= window.fromMs,
