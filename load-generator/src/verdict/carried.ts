@@ -1,9 +1,13 @@
 import { formatMs, formatPercent } from '../result/number-text.ts'
+import { findLoadEndMs, type LoadFigures } from '../result/result.ts'
 import { STALL_MS } from './account.ts'
 import { type Finding, findIf, type Judgement } from './finding.ts'
 import { describeTransfers, formatStagePrefix, type JudgedRun } from './judged-run.ts'
 import { CARRIED_SHARE_MIN, type Pace } from './pace.ts'
 import { chooseLimitMs } from './progress.ts'
+
+/** The median latency that a healthy chain may have in its first seconds on a busy machine. */
+const COLD_LATENCY_MS = 3_000
 
 /** Judges whether the load was carried, by the track with the worst pace. */
 export function judgeCarried(run: JudgedRun): Judgement {
@@ -14,8 +18,7 @@ export function judgeCarried(run: JudgedRun): Judgement {
   const [worst] = paces.toSorted((a, b) => rank(b) - rank(a))
   if (worst === undefined) {
     if (run.excuses.length > 0) return { expected, measured: 'excused throughout', findings: [] }
-    // An overload lengthens the first latencies, until nothing is due in a short run.
-    const isSlow = (run.figures.latency.summary?.maxMs ?? 0) > STALL_MS
+    const isSlow = mayHideOverload(run.figures)
     const word = () => (isSlow ? 'The load was too short to tell its latency from an overload' : [])
     const findings = findIf(true, isSlow ? 'undecided' : 'unchecked', 'tooShort', word)
     return { expected, measured: 'not checked: too short', findings }
@@ -35,6 +38,16 @@ export function judgeCarried(run: JudgedRun): Judgement {
       ),
     ],
   }
+}
+
+/**
+ * Whether the latency of a load without judged time may be that of an overload. An overload
+ * lengthens the first latencies, until nothing is due in a short run.
+ */
+function mayHideOverload(figures: LoadFigures): boolean {
+  const { maxMs = 0, p50Ms = null } = figures.latency.summary ?? {}
+  if (maxMs > STALL_MS) return true
+  return (p50Ms ?? 0) > Math.max(findLoadEndMs(figures), COLD_LATENCY_MS)
 }
 
 function findShortfall(pace: Pace, run: JudgedRun, without: string): readonly Finding[] {

@@ -577,6 +577,9 @@ test('an overload does not pass for lack of judged time', async (t) => {
   useSimulatedTime(t)
   const brief = { schedule: [{ rate: 50, forMs: 5_000 }] }
   assertVerdict(await run({ capacity: 5 }, brief), 'undecided', /too short/)
+  const slowdowns = [{ fromMs: 0, untilMs: 9_000, capacity: 1 }]
+  assertVerdict(await run({ capacity: 500, slowdowns }, brief), 'undecided', /too short/)
+  assertVerdict(await run({ delayMs: () => 4_000 }, brief), 'passed')
   const events = [stop(['0/0', '0/1'], 1_000, 2_000)]
   const excused = { schedule: [{ rate: 50, forMs: 12_000 }], events }
   const stalls = [{ fromMs: 1_000, untilMs: 6_000 }]
