@@ -152,7 +152,7 @@ test('commands remove all that they wrote, and keep the files of the user in the
   await runMeasured(2, (seconds) =>
     testnet.run(['load', '--rate', '20', '--duration', `${seconds}s`, '--out', 'thesis']),
   )
-  const written = ['junit.xml', 'report.html', 'result.json', 'summary.md']
+  const written = ['junit.xml', 'report.html', 'rerun.yaml', 'result.json', 'summary.md']
   assert.deepEqual(readdirSync(thesis).toSorted(), [MINE, ...written].toSorted())
   await testnet.expect(
     'report rm thesis',
