@@ -31,7 +31,7 @@ export async function runProfile(typed: readonly string[], flags: ProfileFlags):
     problems.push(formatFlagProblem('--for', 'at most 5m', `${flags.for}`))
   throwIfProblems(problems)
   const { testnet, profilers } = await chooseProfilers(typed, flags)
-  const time = new Date().toISOString().replaceAll(/[-:]|\..*/g, '')
+  const time = new Date().toISOString().replaceAll(/[-:Z]/g, '')
   const folder = resolveUserPath(flags.out ?? `profile-${testnet}-${time}`, '--out')
   const fileOf = (name: string) => join(folder, `${name}.cpuprofile`)
   throwIfProblems(profilers.flatMap(({ name }) => checkNewFile(fileOf(name), '--out')))
