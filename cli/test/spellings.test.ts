@@ -118,7 +118,7 @@ test('names, paths and ids that commands print are accepted as arguments', async
     const loaded = await runMeasured(2, (seconds) => user.start(`${load} ${seconds}s`).ended)
     assert.match(textOf(loaded), /^0 /)
     assert.ok(
-      proxy.paths.has('/rpc/stream') && proxy.paths.has('/rpc/metrics'),
+      proxy.paths.has('/rpc/stream') && proxy.paths.has('/rpc/metrics?profile=full'),
       [...proxy.paths].join(),
     )
     const copy = readFileSync(join(home, 'copy.json'))
