@@ -101,7 +101,9 @@ test('every profile runs on a real testnet, by its name or by the addresses of i
     const { code, output, errors } = await testnet.run(['report', 'diff', a, b, '--json', '-'])
     assert.equal(errors.includes('    at '), false, errors)
     const { metrics } = Comparison.parse(JSON.parse(output))
-    return [code, metrics.find(({ name }) => name === 'committedPerSecond')?.change?.value]
+    const ratio = metrics.find(({ name }) => name === 'committedPerSecond')?.change?.value
+    // A ratio is computed from logarithms, so its last digit varies.
+    return [code, Number(ratio?.toFixed(12))]
   }
   assert.deepEqual(await rateOf('whole.json', 'half.json'), [0, 0.5])
   assert.deepEqual(await rateOf('half.json', 'whole.json'), [0, 2])
