@@ -68,9 +68,9 @@ export function typedInBlock(block: string): readonly Typed[] {
     })
 }
 
-/** The caveats of a load that depend on the speed of the machine. */
+/** The caveats of a load that depend on the machine’s speed or cores. */
 const CAVEAT =
-  '(?:may not be steady|not steady|generator fell behind|too many in flight|busy machine|with a (?:gap|stall) of [\\d.]+ s)'
+  '(?:may not be steady|not steady|generator fell behind|too many in flight|busy machine|dense mode|with a (?:gap|stall) of [\\d.]+ s)'
 const CAVEATS = new RegExp(`, ${CAVEAT}|${CAVEAT},?`, 'g')
 
 /**
