@@ -111,7 +111,7 @@ test('every profile runs on a real testnet, by its name or by the addresses of i
   copyFileSync(join(testnet.home, 'half.json'), join(testnet.home, 'run [1]', 'result.json'))
   assert.deepEqual(await rateOf('whole.json', 'run [1]'), [0, 0.5])
   assert.deepEqual(await rateOf('whole.json', 'run*'), [0, 0.5])
-  assert.deepEqual(await rateOf('target', 'target'), [0, 1])
+  assert.deepEqual(await rateOf('target', 'target'), [3, 1], 'a run does not judge itself')
   const bad = await testnet.run(['report', 'diff', 'nowhere', 'times.csv', '--tolerance', 'some'])
   assert.equal(bad.code, 2)
   for (const part of [/A: expected/, /B: .*expected JSON/, /--tolerance: expected/])
