@@ -23,7 +23,7 @@ test('four chains pass from 2 to 4 to 1 shards with every result, and leave one 
   const successors = [{ seed: 5, shards: 1, size: 4 }]
   const attempts = { beginMs: 2_000, cancels: [], ending: 'plain', hasManyEscrows: false } as const
   const focus = { shards: [2, 4], beginMs: 3_000, next: { ...attempts, successors } } as const
-  const plan = withContracts(drawDirectedWorld(3, focus), { chains: 4, cellsMax: 150 })
+  const plan = withContracts(drawDirectedWorld(4, focus), { chains: 4, cellsMax: 150 })
   const { violation, faults, traceHash } = runGenerations(plan)
   assert.equal(violation, null)
   const results = 'OK REVERTED STALE AHEAD DEFERRED UNPAYABLE ABORTED CHAIN_FULL STOPPED'.split(' ')
