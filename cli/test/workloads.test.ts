@@ -114,6 +114,6 @@ test('every profile runs on a real testnet, by its name or by the addresses of i
   assert.deepEqual(await rateOf('target', 'target'), [3, 1], 'a run does not judge itself')
   const bad = await testnet.run(['report', 'diff', 'nowhere', 'times.csv', '--tolerance', 'some'])
   assert.equal(bad.code, 2)
-  for (const part of [/A: expected/, /B: .*expected JSON/, /--tolerance: expected/])
+  for (const part of [/A: expected/, /B: .*expected the JSON of a result/, /--tolerance: expected/])
     assert.match(bad.errors, part)
 })
