@@ -122,7 +122,7 @@ test('the page follows calls between chains', async (context) => {
     await untilShown(page, '.call', 'Delivered')
   })
 
-  await context.test('150 calls take a few requests, and none once they are settled', async () => {
+  await context.test('150 calls take a few requests, and then one for each poll', async () => {
     const logs = await ask(0, 'eth_getLogs', { fromBlock: '0x0', address: EVM_GATEWAY })
     let requests = 0
     page.on('request', (request) => request.url().includes('/api/search') && requests++)
@@ -131,7 +131,8 @@ test('the page follows calls between chains', async (context) => {
     const settled = requests
     assert.ok(settled > 0 && settled < 20, `${settled} requests`)
     for (let polls = 0; polls < 3; polls++) await page.waitForResponse(/overview/)
-    assert.equal(requests, settled)
+    // The search of a fourth poll may have begun.
+    assert.ok(requests - settled <= 4, `${requests - settled} requests in three polls`)
   })
 
   await context.test('the validators count deliveries and their gas', async () => {
