@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { z } from 'zod'
 import { buildRelease } from '../release/release-files.ts'
+import { requireMachine } from '../setup/requirements.ts'
 import { CORPUS_FOLDER } from './archive.ts'
 import { recordOperatorObjects } from './record-objects.ts'
 import { ARCHIVES, recordArchive } from './record.ts'
@@ -25,6 +26,7 @@ await recordUnlessThere('pulumi-urns.json', (file) => {
   runNode('infra/test/record-urns.ts', file)
 })
 await recordUnlessThere('operator-objects.json.zst', async (file) => {
+  await requireMachine(['kubernetes', 'real-nodes'], true)
   await using scratch = await mkdtempDisposable(join(tmpdir(), 'shardnet-release-'))
   await recordOperatorObjects(await buildRelease(scratch.path), file)
 })
