@@ -1,7 +1,7 @@
 /**
  * Measures how each track of a run kept up, by its lag (`analysis/lag.ts`) in the judged time after
  * the warm-up. A track is overloaded if its lag rose by a fifth of that time. A smaller shortfall
- * shows as a lag that is still growing at the end.
+ * shows as a lag that is still growing at the end. A short load's overload shows in its drain.
  */
 import {
   chooseRiseMsMin,
@@ -18,6 +18,8 @@ import { isRecovering, type Track } from './account.ts'
 export const CARRIED_SHARE_MIN = 0.8
 /** The rises of the lag that a hiccup of a busy machine explains, in a short run and at its end. */
 const HICCUP_MS = { overload: 500, growth: 1_000 }
+/** A queue has drained when this share of its transactions, or this number, is left. */
+const DRAINED = { share: 0.1, count: 10 }
 
 /** How a track kept up with its load. */
 export interface Pace {
@@ -42,6 +44,27 @@ export interface Pace {
  * @param isStrict whether figures are judged, which even a small growth spoils.
  */
 export function measurePace(track: Track, figures: LoadFigures, isStrict: boolean): Pace | null {
+  const { toMs } = track.stage.window
+  const pace = measurePaceUntil(toMs, track, figures, isStrict)
+  const drainedMs = findDrainedMs(track)
+  if (pace?.isOverloaded || drainedMs <= toMs) return pace
+  // The slower transactions of a mix finish last, which is no queue. Each kind has its own track.
+  if (isWhole(track) && figures.series.latencyByKind.length > 1) return pace
+  // The drain can show an overload, but cannot make up for what happened under load.
+  const drain = measurePaceUntil(drainedMs, track, figures, isStrict)
+  return drain?.isOverloaded ? drain : pace
+}
+
+function isWhole({ shard, payer }: Track): boolean {
+  return shard === null && payer === undefined
+}
+
+function measurePaceUntil(
+  endMs: number,
+  track: Track,
+  figures: LoadFigures,
+  isStrict: boolean,
+): Pace | null {
   const { stage, shard, blockMs, excuses } = track
   const { fromMs, toMs } = stage.window
   // The criterion on progress judges the waits. One that has passed must have been made up for.
@@ -49,7 +72,7 @@ export function measurePace(track: Track, figures: LoadFigures, isStrict: boolea
   const last = waits.filter((wait) => wait.untilMs >= toMs - blockMs)
   const healedMs = Math.max(...excuses.map((excuse) => excuse.healedMs))
   const listStretches = (holes: readonly Span[]) =>
-    listJudgedLags(track, [...holes, ...last]).filter((lags) => lags.length > 1)
+    listJudgedLags(track, endMs, [...holes, ...last]).filter((lags) => lags.length > 1)
   let stretches = listStretches(excuses)
   // Without other time, the recovery has to show that the load can be carried.
   if (stretches.length === 0 && isRecovering(track, toMs))
@@ -67,14 +90,13 @@ export function measurePace(track: Track, figures: LoadFigures, isStrict: boolea
   const { intervalMs, offered, lost = [] } = figures.series
   const sumJudged = (rows: readonly number[]) =>
     sumOf(spans.flatMap((span) => rows.slice(span.fromMs / intervalMs, span.untilMs / intervalMs)))
-  const isWhole = shard === null && track.payer === undefined
-  const toShare = (count: number) => (isWhole ? count / (sumJudged(offered) || 1) : 0)
+  const toShare = (count: number) => (isWhole(track) ? count / (sumJudged(offered) || 1) : 0)
   const overdueShare = toShare(sumOf(overdue.map((of) => of.count)))
   // What an overload leaves in its queue is lost too, and counts once.
   const behindMs = Math.max(riseMs, toShare(sumJudged(lost)) * judgedMs)
   const lostMs = Math.min(judgedMs, behindMs + overdueShare * judgedMs)
   const share = 1 - lostMs / judgedMs
-  const calm = listJudgedLags(track, [...excuses, ...waits])
+  const calm = listJudgedLags(track, endMs, [...excuses, ...waits])
   const riseMsMin = isStrict ? chooseRiseMsMin(toMs - fromMs) : HICCUP_MS.growth
   return {
     track,
@@ -88,14 +110,22 @@ export function measurePace(track: Track, figures: LoadFigures, isStrict: boolea
   }
 }
 
-/** Lists the lags of each observed stretch of a track's window, without the given times. */
-function listJudgedLags({ stage, lags, usualMs, unobserved }: Track, holes: readonly Span[]) {
+/**
+ * Finds when a track's queue has nearly drained. The overload of a short run shows only after the
+ * load's end, because it also lengthens the first latencies.
+ */
+function findDrainedMs({ lags }: Track): number {
+  const all = sumOf(lags.map(({ committed }) => committed))
+  const open = Math.max(DRAINED.count, DRAINED.share * all)
+  return lags.findLast(({ backlog, committed }) => committed > 0 && backlog > open)?.untilMs ?? 0
+}
+
+/** Lists the lags of each observed stretch of a track's judged time, without the given times. */
+function listJudgedLags(track: Track, endMs: number, holes: readonly Span[]) {
+  const { stage, lags, usualMs, unobserved } = track
   // Nothing is due before the first transactions have had their time.
   const dueMs = Math.max(stage.window.fromMs, stage.fromMs + usualMs)
-  const spans = subtractSpans(
-    [{ fromMs: dueMs, untilMs: stage.window.toMs }],
-    holes.concat(unobserved),
-  )
+  const spans = subtractSpans([{ fromMs: dueMs, untilMs: endMs }], holes.concat(unobserved))
   return spans.map(({ fromMs, untilMs }) =>
     lags.filter((lag) => lag.fromMs + lag.untilMs >= 2 * fromMs && lag.untilMs <= untilMs),
   )

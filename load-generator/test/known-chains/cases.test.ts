@@ -573,10 +573,32 @@ test('a shard’s recovery is excused while another shard’s outage raises the 
   assertVerdict(await run(chain, { ...LONG, events }), 'passed')
 })
 
+test('the overload of a short load shows while its queue drains', async (t) => {
+  useSimulatedTime(t)
+  const cases = [
+    { blockMs: 100, forMs: 2_000, capacity: 40 },
+    { blockMs: 100, forMs: 3_000, capacity: 60 },
+    { blockMs: 100, forMs: 5_000, capacity: 10 },
+    { blockMs: 1_000, forMs: 5_000, capacity: 25 },
+    { blockMs: 2_000, forMs: 8_000, capacity: 60 },
+  ]
+  for (const { blockMs, forMs, capacity } of cases) {
+    const load = { schedule: [{ rate: 100, forMs }] }
+    assertVerdict(await run({ blockMs, capacity }, load), 'overloaded')
+    assertVerdict(await run({ blockMs, capacity: 120 }, load), 'passed')
+  }
+})
+
+test('slow transfers between shards that finish after a short load are no queue', async (t) => {
+  useSimulatedTime(t)
+  const delayMs = (_: number, isCredit: boolean) => (isCredit ? 3_000 : 0)
+  const load = { schedule: [{ rate: 100, forMs: 4_000 }] }
+  assertVerdict(await run({ shards: 4, crossShare: 0.3, delayMs }, load), 'passed')
+})
+
 test('an overload does not pass for lack of judged time', async (t) => {
   useSimulatedTime(t)
   const brief = { schedule: [{ rate: 50, forMs: 5_000 }] }
-  assertVerdict(await run({ capacity: 5 }, brief), 'undecided', /too short/)
   const slowdowns = [{ fromMs: 0, untilMs: 9_000, capacity: 1 }]
   assertVerdict(await run({ capacity: 500, slowdowns }, brief), 'undecided', /too short/)
   assertVerdict(await run({ delayMs: () => 4_000 }, brief), 'passed')
