@@ -89,6 +89,7 @@ describe('what the chart of the operator makes', () => {
         resources: ['leases'],
         verbs: ['create', 'get', 'update'],
       },
+      { apiGroups: [''], resources: ['pods'], verbs: ['get'] },
     ])
   })
 

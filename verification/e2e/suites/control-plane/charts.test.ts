@@ -87,7 +87,7 @@ describe('the charts', () => {
   test('the CRDs are valid against the Kubernetes schemas', async () => {
     const { code, text } = await conform(await render('shardnet-crds'))
     assert.equal(code, 0, text)
-    assert.match(text, /Valid: 7, Invalid: 0, Errors: 0, Skipped: 0/)
+    assert.match(text, /Valid: 8, Invalid: 0, Errors: 0, Skipped: 0/)
   })
 
   for (const [name, values] of Object.entries(installations))
