@@ -12,13 +12,14 @@ test('one operator with the chart’s rights serves five namespaces', async (con
   const namespaces = [1, 2, 3, 4, 5].map((number) => `${namespace}-${number}`)
   for (const name of namespaces) await cluster.mustRun('kubectl', ['create', 'namespace', name])
   await installOperator(cluster, { namespace, values: { namespaces } })
-  const pods = ['get', 'pods', '-n', namespace, '-o=jsonpath={.items[0].metadata.name}']
+  // The pods from before the upgrade may still be ending.
+  const newest = ['--sort-by=.metadata.creationTimestamp', '-o=jsonpath={.items[-1].metadata.name}']
   await cluster.mustRun('kubectl', ['rollout', 'status', 'deployment', '-n', namespace])
   const operator = await fixture.startOperator({
     SHARDNET_NAMESPACES: namespaces.join(),
     // As in the chart, the image is that of the operator's pod.
     SHARDNET_IMAGE: '',
-    SHARDNET_POD: await cluster.mustRun('kubectl', pods),
+    SHARDNET_POD: await cluster.mustRun('kubectl', ['get', 'pods', '-n', namespace, ...newest]),
   })
   const testnets = namespaces.map((name) => new TestnetHandle(cluster.api, name, 'demo'))
   try {
