@@ -66,7 +66,9 @@ describe('the files of a release', () => {
     )
     for (const text of await Promise.all([...notes, run('cat', ...EXAMPLES)])) {
       assert.doesNotMatch(text, /\bnpx |\bcharts\//)
-      for (const [file] of text.matchAll(/\S+\.(?:yaml|tgz)\b/g)) await run('ls', file)
+      // The nightly example has this file in its ConfigMap.
+      const outside = text.replaceAll(/^ {2}load\.yaml: \||\/nightly\/load\.yaml/gm, '')
+      for (const [file] of outside.matchAll(/\S+\.(?:yaml|tgz)\b/g)) await run('ls', file)
     }
   })
 
