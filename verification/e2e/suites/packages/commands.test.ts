@@ -121,6 +121,8 @@ describe('every command, installed into a project', () => {
     await prints('ls', /^local /m)
     await prints('status', /Testnet local/)
     await prints('dump', /^Saved \d+ files/m)
+    await user.must(line('profile 0/0 --for 1s --out profiles'))
+    assert.match(await user.must('cat profiles/*.cpuprofile'), /"callFrame"/)
     await prints('logs --lines 10000', /signature kernel chosen/)
     const sent = await prints('send --from 0/1 --to 0/2 --amount 5', /\bOK\b/)
     await prints(`transaction ${/(?<=Transaction )[0-9a-f]{64}/.exec(sent)?.[0]}`, /\bOK\b/)
