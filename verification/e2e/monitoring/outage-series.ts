@@ -56,6 +56,7 @@ const HEALTHY: Readonly<Record<string, (second: number) => number>> = {
   shardnet_ledger_compared_height: () => 256,
   shardnet_ledger_results_total: (second) => 10 * second,
   shardnet_rpcnode_chain_served: () => 1,
+  shardnet_rpcnode_resharding_pause_seconds: () => 2,
   shardnet_load_running: () => 1,
   shardnet_batches_waiting: () => 1,
   shardnet_operator_is_leader: () => 1,

@@ -3,7 +3,7 @@ import { filledIn } from './prometheus-client.ts'
 import { writtenBoards, type WrittenPanel } from './written-board.ts'
 
 /** A program whose series can go missing. */
-export type Source = 'validator' | 'load' | 'operator'
+export type Source = 'validator' | 'load' | 'operator' | 'rpcNode'
 
 /** A stat panel of some board. */
 export interface Tile {
@@ -36,7 +36,9 @@ function sourceOf(expression: string): Source {
     exporters.some(
       (each) => each.job === job && each.metrics.some(({ name }) => text.includes(name)),
     )
-  return reads('shardnet-validator') ? 'validator' : reads('shardnet-load') ? 'load' : 'operator'
+  if (reads('shardnet-validator')) return 'validator'
+  if (reads('shardnet-load')) return 'load'
+  return reads('shardnet-rpc-node') ? 'rpcNode' : 'operator'
 }
 
 /** Every tile of every board. */

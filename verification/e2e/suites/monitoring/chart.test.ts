@@ -84,14 +84,14 @@ describe('the chart of the monitoring', () => {
 
   test('by default it renders only one ConfigMap for each dashboard', async () => {
     const objects = await renderChart(renderings['as it comes'])
-    assert.deepEqual(kindsOf(objects), { ConfigMap: 8 })
+    assert.deepEqual(kindsOf(objects), { ConfigMap: 9 })
     for (const { data } of objects)
       for (const text of Object.values(data ?? {})) assert.ok(JSON.parse(text).panels.length > 0)
   })
 
   test('beside kube-prometheus-stack it makes monitors and rules that promtool takes', async () => {
     const objects = await renderChart(renderings['beside kube-prometheus-stack'])
-    assert.deepEqual(kindsOf(objects), { ConfigMap: 8, PodMonitor: 5, PrometheusRule: 3 })
+    assert.deepEqual(kindsOf(objects), { ConfigMap: 9, PodMonitor: 5, PrometheusRule: 3 })
     const files = objects.flatMap(({ kind, metadata, spec }) => {
       if (kind !== 'PrometheusRule') return []
       const file = join(folder, `${metadata.name}.yaml`)
@@ -110,7 +110,7 @@ describe('the chart of the monitoring', () => {
     const flag = /`(--set podMonitor\S+)`/.exec(page)?.[1] ?? assert.fail('no flag')
     const { text } = await helm('template', { kinds: stack }, ...flag.split(' '))
     const objects = parseAllDocuments(text).flatMap((document) => document.toJS() ?? [])
-    assert.equal(objects.length, 16)
+    assert.equal(objects.length, 17)
     for (const { kind, metadata } of objects) {
       const labels = kind === 'ConfigMap' ? { grafana_dashboard: '1' } : { release: 'NAME' }
       assert.partialDeepStrictEqual(metadata.labels, labels)

@@ -30,6 +30,8 @@ const isAway = (loss: Loss | undefined): boolean => loss === 'gone' || loss === 
 
 /** What happens to the programs that a value speaks of: those of its shard, if it names one. */
 function lossesOf(outage: OutageCase, { source }: Tile, { sample }: Shown): readonly Loss[] {
+  // No case takes the RPC node away.
+  if (source === 'rpcNode') return [null]
   if (source !== 'validator') return [outage[source] ?? null]
   const shard = sample?.labels['shard']
   const shards = shard === undefined ? SHARDS : [Number(shard)]
