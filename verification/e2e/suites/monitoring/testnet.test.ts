@@ -79,10 +79,10 @@ describe('a real Prometheus on a real testnet', () => {
   test('has data for every query of every board and for every rule while load is on', async () => {
     const load = monitored.load(STEADY_LOAD)
     // This testnet has no price, conditions, chains or program, and no load or pause has ended.
-    const isLacking = ({ expression }: BoardQuery): boolean =>
+    const isLacking = ({ expression, where }: BoardQuery): boolean =>
       /namespace:shardnet|_price_|_condition|_verdict|_load_evm_|_evm_(height|cells)|_rpcnode_chain_/.test(
         expression,
-      ) || /_program_|_rpcnode_resharding_pause_/.test(expression)
+      ) || /of each (?:node|agent)$|Pause of the last resharding$/.test(where)
     const filled = (prometheus: PrometheusClient, queries: readonly BoardQuery[]) => {
       const lacking = queries.filter(isLacking).map(({ where }) => where)
       return load.during(prometheus.untilFilled(queries, MAX_MS, lacking))
