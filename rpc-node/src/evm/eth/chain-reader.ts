@@ -8,7 +8,8 @@ import { BlockView } from './block-view.ts'
 import { decodePoolTransaction } from './decoding.ts'
 import type { BlockName } from './params.ts'
 
-const CACHE_BYTES_MAX = 16 * 2 ** 20
+/** The size of one chain's cache, which holds about 9,000 transfers with their receipts. */
+const CACHE_BYTES_MAX = 8 * 2 ** 20
 
 /**
  * Finds blocks, states and transactions by the names that requests use, and caches the blocks that
