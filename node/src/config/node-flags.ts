@@ -28,13 +28,9 @@ export const denseNodeFlags: readonly string[] = ['--max-semi-space-size=16']
 
 /**
  * Node's flags for an RPC node. Each thread's young generation would otherwise grow for hours, up
- * to 128 MiB, and hold on to ever more dead buffers. Its old generation would grow to several times
- * what is live before V8 collects it.
+ * to 128 MiB, and hold on to ever more dead buffers.
  */
-export const rpcNodeFlags: readonly string[] = [
-  '--max-semi-space-size=4',
-  '--heap-growing-percent=55',
-]
+export const rpcNodeFlags: readonly string[] = ['--max-semi-space-size=4']
 
 /**
  * The environment of a dense process, which runs many validators. Its thread pool is larger, so

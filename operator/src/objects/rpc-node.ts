@@ -226,8 +226,6 @@ function rpcContainer(
     name: 'rpc',
     image,
     args: [
-      // NODE_OPTIONS does not take all of them.
-      ...rpcNodeFlags,
       ...IMAGE_PROGRAMS.rpc,
       '--testnet',
       `${DESCRIPTION_PATH}/${DESCRIPTION_KEY}`,
@@ -236,7 +234,7 @@ function rpcContainer(
       '--listen',
       `0.0.0.0:${PORTS.http}`,
     ],
-    env: [buildNodeOptionsEnvVar(), ...variables],
+    env: [buildNodeOptionsEnvVar(rpcNodeFlags), ...variables],
     ports: [{ name: 'http', containerPort: PORTS.http, protocol: 'TCP' }],
     resources,
     securityContext: containerSecurityContext(),

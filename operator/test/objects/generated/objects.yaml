@@ -699,8 +699,6 @@ spec:
         - name: rpc
           image: localhost/shardnet:0.1.0
           args:
-            - --max-semi-space-size=4
-            - --heap-growing-percent=55
             - rpc-node/src/main.js
             - --testnet
             - /etc/shardnet/testnet/testnet.json
@@ -710,7 +708,7 @@ spec:
             - 0.0.0.0:8080
           env:
             - name: NODE_OPTIONS
-              value: --max-old-space-size-percentage=60
+              value: --max-semi-space-size=4 --max-old-space-size-percentage=60
             - name: GLIBC_TUNABLES
               value: glibc.malloc.arena_max=1:glibc.malloc.mmap_threshold=32768:glibc.malloc.mmap_max=32768:glibc.malloc.trim_threshold=1048576
           ports:
