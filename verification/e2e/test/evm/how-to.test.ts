@@ -47,7 +47,10 @@ test('in the how-to page about calls, every token arrives once, and the page say
   assert.ok(steps.length > 10)
   let retry = 'false'
   for (const [, block, quotation, isRetry] of steps) {
-    for (const typed of typedInBlock(block ?? '')) {
+    const commands = typedInBlock(block ?? '')
+    // Two reshardings are too quick for as many tokens as deliveries.js asks for.
+    const again = block?.includes('send-during.sh') ? commands : []
+    for (const typed of [...commands, ...again]) {
       const output = await type(typed)
       const hash = /^(?:Page \S+=)?(0x[\da-f]{64})$/m.exec(output)?.[1]
       if (hash !== undefined) await page.goto(`${variables['URL']}/?q=${hash}`)

@@ -19,8 +19,7 @@ assert.deepEqual(
   posted.map(({ topics }) => topics[2]),
 )
 assert.equal(delivered.length, Number(ARRIVED))
-// Two came before. A resharding takes about five seconds, and a busy machine sends one in two.
-assert.ok(delivered.length > 4, 'tokens were sent during the reshardings')
+assert.ok(delivered.length > 10, 'tokens were sent during the reshardings')
 
 const { blockNumber } = delivered.at(-1)
 const viem = createPublicClient({ transport: http(url) })
