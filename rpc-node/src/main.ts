@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util'
 import { setFlagsFromString } from 'node:v8'
-import { ConfigError } from '@shardnet/node/config'
+import { ConfigError, heapGrowthFlag } from '@shardnet/node/config'
 import { RpcError } from '@shardnet/node/rpc'
 import { StoreError } from './ports.ts'
 import { RpcNode } from './rpc-node.ts'
@@ -14,8 +14,6 @@ const EXIT_WITHIN_MS = 3_000
  * from them which generation is served, and when a predecessor is no longer needed.
  */
 const REPORT_EVERY_MS = 250
-/** The percentage by which the live heap of a thread may grow before V8 runs a full collection. */
-const HEAP_GROWING_PERCENT = 55
 
 function fail(message: string, code: number): void {
   process.stderr.write(`${message}\n`)
@@ -56,8 +54,7 @@ process.on('uncaughtException', (error) => {
 const options = parseOptions()
 if (options === null) fail(USAGE, EXIT_CODE.badInput)
 else {
-  // NODE_OPTIONS does not take this flag. It holds for the threads that start after it, too.
-  setFlagsFromString(`--heap-growing-percent=${HEAP_GROWING_PERCENT}`)
+  setFlagsFromString(heapGrowthFlag)
   const log = (line: string) => console.log(`${new Date().toISOString()} ${line}`)
   const node = await RpcNode.start({ ...options, log })
   log(`The RPC node listens on port ${node.port} of ${options.host}.`)

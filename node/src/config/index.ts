@@ -89,6 +89,7 @@ export {
   allocatorEnvironment,
   denseEnvironment,
   denseNodeFlags,
+  heapGrowthFlag,
   rpcNodeFlags,
   validatorNodeFlags,
 } from './node-flags.ts'

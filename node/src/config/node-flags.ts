@@ -6,6 +6,12 @@
 export const validatorNodeFlags: readonly string[] = ['--max-semi-space-size=2']
 
 /**
+ * V8's flag that starts a full collection when a heap has grown by 55 % since the last one.
+ * `NODE_OPTIONS` does not take it, so validators and RPC nodes set it while they run.
+ */
+export const heapGrowthFlag = '--heap-growing-percent=55'
+
+/**
  * Variables for glibc's allocator; other C libraries ignore them. By default it keeps a heap for
  * each thread, and puts ever larger buffers into them. A heap stays as large as it ever was, while
  * a mapped buffer is given back when it is freed (verification/docs/performance.md#memory).

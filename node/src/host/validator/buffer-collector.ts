@@ -1,13 +1,12 @@
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
+import { heapGrowthFlag } from '../../config/index.ts'
 
 /**
  * Bytes of batches between two collections. Each batch is copied several times, so they leave
  * megabytes of garbage.
  */
 const BATCH_BYTES_PER_COLLECTION = 524_288
-/** The percentage by which the live heap may grow before V8 runs a full collection. */
-const HEAP_GROWING_PERCENT = 55
 
 type Collect = (options: { readonly type: 'minor' }) => void
 
@@ -35,7 +34,7 @@ export class BufferCollector {
  * refuses code that was cached under other flags.
  */
 function configureV8(): Collect {
-  setFlagsFromString(`--heap-growing-percent=${HEAP_GROWING_PERCENT}`)
+  setFlagsFromString(heapGrowthFlag)
   // Objects that outlive two of these collections are still short-lived, but V8 would take them for
   // long-lived, and allocate all later ones of their kind in the old generation.
   setFlagsFromString('--no-allocation-site-pretenuring')
