@@ -18,7 +18,7 @@ import { isRecovering, type Track } from './account.ts'
 export const CARRIED_SHARE_MIN = 0.8
 /** The rises of the lag that a hiccup of a busy machine explains, in a short run and at its end. */
 const HICCUP_MS = { overload: 500, growth: 1_000 }
-/** A queue has drained when this share of its transactions, or this number, is left. */
+/** The largest backlog that counts as drained: a share of all commits or a count, if larger. */
 const DRAINED = { share: 0.1, count: 10 }
 
 /** How a track kept up with its load. */
@@ -55,6 +55,7 @@ export function measurePace(track: Track, figures: LoadFigures, isStrict: boolea
   return drain?.isOverloaded ? drain : pace
 }
 
+/** Whether a track has all transactions of the network, and not those of one shard. */
 function isWhole({ shard, payer }: Track): boolean {
   return shard === null && payer === undefined
 }
@@ -120,7 +121,10 @@ function findDrainedMs({ lags }: Track): number {
   return lags.findLast(({ backlog, committed }) => committed > 0 && backlog > open)?.untilMs ?? 0
 }
 
-/** Lists the lags of each observed stretch of a track's judged time, without the given times. */
+/**
+ * Lists a track's lags from the end of the warm-up until `endMs`. The `holes` and the times that
+ * were not observed are left out, and divide the lags into one list for each unbroken stretch.
+ */
 function listJudgedLags(track: Track, endMs: number, holes: readonly Span[]) {
   const { stage, lags, usualMs, unobserved } = track
   // Nothing is due before the first transactions have had their time.

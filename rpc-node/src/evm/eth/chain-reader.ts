@@ -8,7 +8,7 @@ import { BlockView } from './block-view.ts'
 import { decodePoolTransaction } from './decoding.ts'
 import type { BlockName } from './params.ts'
 
-/** The size of one chain's cache, which holds about 9,000 transfers with their receipts. */
+/** The most bytes of recently read Ethereum blocks that stay in memory, for each chain. */
 const CACHE_BYTES_MAX = 8 * 2 ** 20
 
 /**
