@@ -1,6 +1,6 @@
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
-import { heapGrowthFlag } from '../../config/index.ts'
+import { heapGrowthFlag } from '../../config/node-flags.ts'
 
 /**
  * Bytes of batches between two collections. Each batch is copied several times, so they leave
