@@ -73,7 +73,8 @@ export const platformQuestions: readonly Question[] = [
     heading: 'How fast does the client pay?',
     text: `[\`@shardnet/client\`](../../client/README.md) pays through the URL of a shard of four,
       and viem on anvil, which mines each transaction at once. Both sign locally and wait for the
-      result. Our client also checks the validators' signed answers, while viem believes one node.`,
+      result. Our client also checks the validators' signed answers, while viem believes one node.
+      anvil runs no consensus, and answers a single payment sooner.`,
     script: ['npm run bench -- client --repeat 4 --json client.json'],
     tabulate: showBench({
       figures: [
