@@ -8,6 +8,7 @@ import { json } from 'node:stream/consumers'
 import { describe, test, type TestContext } from 'node:test'
 import { resolveCriteria, CriteriaSpec } from '../../src/analysis/criteria.ts'
 import { runChainLoad } from '../../src/runs/chain-load.ts'
+import { ValidatorWatch } from '../../src/runs/validator-watch.ts'
 import { judgeRun } from '../../src/verdict/verdict.ts'
 
 const BLOCK_MS = 200
@@ -59,7 +60,7 @@ class ScriptedNode {
       block_id: name(height),
       block: { data: { txs } },
       height: String(height),
-      txs_results: txs.map(() => ({})),
+      txs_results: txs.length === 0 ? null : txs.map(() => ({})),
     }
   }
 
@@ -71,7 +72,8 @@ class ScriptedNode {
   }
 }
 
-async function load(context: TestContext, node: ScriptedNode, waits: { drainMsMax?: number } = {}) {
+/** Serves a node until the test ends, and returns its address. */
+async function listen(context: TestContext, node: ScriptedNode): Promise<string> {
   const server = createServer((request, response) => {
     if (node.downTicks > 0) return void response.destroy()
     const reply = (call: Call) => ({ id: call.id, result: node.answer(call) })
@@ -82,10 +84,14 @@ async function load(context: TestContext, node: ScriptedNode, waits: { drainMsMa
   await once(server.listen(0, '127.0.0.1'), 'listening')
   const timer = setInterval(() => node.tick(), BLOCK_MS)
   context.after(() => (clearInterval(timer), void server.close()))
+  return `127.0.0.1:${(server.address() as AddressInfo).port}`
+}
+
+async function load(context: TestContext, node: ScriptedNode, waits: { drainMsMax?: number } = {}) {
   const said: string[] = []
   const figures = await runChainLoad({
     spec: { kind: 'cometbft' },
-    inputs: { endpoints: [`127.0.0.1:${(server.address() as AddressInfo).port}`] },
+    inputs: { endpoints: [await listen(context, node)] },
     arrivals: { process: 'constant', schedule: [{ rate: 20, forMs: 3_000 }] },
     criteria: resolveCriteria(CriteriaSpec.parse({})),
     ...waits,
@@ -124,6 +130,23 @@ describe('one node of CometBFT', { concurrency: true }, () => {
     assert.equal(verdict.kind, 'failed')
     assert.match(verdict.reasons.join(), /last answer to 1 of the lost .*too old for the mempool/)
     assert.doesNotMatch(verdict.notes.join(), /may still include/)
+  })
+
+  test('takes the write after a load, although an empty block comes first', async (context) => {
+    const node = new ScriptedNode()
+    node.onTick = () => void (node.pool.length > 0 && node.blocks.push([]))
+    const endpoints = [await listen(context, node)]
+    const watch = await ValidatorWatch.start({
+      kind: 'cometbft',
+      endpoints,
+      honest: [0],
+      onHead() {},
+    })
+    context.after(() => watch.close())
+    const untilMs = performance.now() + 10_000
+    const end = { height: FIRST_HEIGHT, finalized: -1, isIdle: false, spares: 'unsigned' } as const
+    const { recovery } = await watch.recover(end, () => performance.now() < untilMs)
+    assert.deepEqual([recovery.reached, recovery.hasWritten], [1, true])
   })
 
   test('runs some transactions twice, which count once and are noted', async (context) => {

@@ -67,7 +67,8 @@ const Result = z.object({
   codespace: z.string().default(''),
   log: z.string().default(''),
 })
-const Results = z.object({ height: Decimal, txs_results: z.array(Result) })
+/** The results of an empty block are null. */
+const Results = z.object({ height: Decimal, txs_results: z.array(Result).nullable() })
 
 const ERRORS: ErrorPatterns = [
   ['known', /already exists in cache/i],
@@ -136,7 +137,7 @@ async function readOutcomes(endpoint: Endpoint, header: Header): Promise<readonl
   if (results.height !== header.height)
     throw new RpcError('malformed', 'block_results: the node returned a different block')
   return (await readBlockTransactions(endpoint, header)).map(({ id }, index) => {
-    const result = results.txs_results[index]
+    const result = results.txs_results?.[index]
     if (result === undefined) throw new RpcError('malformed', 'block_results: too few results')
     return { id, failure: describeFailure(endpoint, result) }
   })
