@@ -134,7 +134,9 @@ describe('one node of CometBFT', { concurrency: true }, () => {
 
   test('takes the write after a load, although an empty block comes first', async (context) => {
     const node = new ScriptedNode()
-    node.onTick = () => void (node.pool.length > 0 && node.blocks.push([]))
+    node.onTick = () => {
+      if (node.pool.length > 0) node.blocks.push([])
+    }
     const endpoints = [await listen(context, node)]
     const watch = await ValidatorWatch.start({
       kind: 'cometbft',
