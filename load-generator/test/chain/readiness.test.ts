@@ -72,7 +72,7 @@ class ScriptedNode {
   }
 }
 
-/** Serves a node until the test ends, and returns its address. */
+/** Serves the JSON-RPC of a scripted CometBFT node until the test ends. Returns its address. */
 async function listen(context: TestContext, node: ScriptedNode): Promise<string> {
   const server = createServer((request, response) => {
     if (node.downTicks > 0) return void response.destroy()

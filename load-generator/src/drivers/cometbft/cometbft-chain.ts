@@ -67,7 +67,7 @@ const Result = z.object({
   codespace: z.string().default(''),
   log: z.string().default(''),
 })
-/** The results of an empty block are null. */
+/** The schema of CometBFT's answer to `block_results`, whose list is null for an empty block. */
 const Results = z.object({ height: Decimal, txs_results: z.array(Result).nullable() })
 
 const ERRORS: ErrorPatterns = [
