@@ -1,4 +1,5 @@
 import { collectRunFacts, InputError, PROJECT_ROOT } from '@shardnet/cli'
+import { activeSignatureKernel } from '@shardnet/node/signatures'
 import { writeFileSync } from 'node:fs'
 import { must } from '@shardnet/protocol/primitives'
 import type { BenchResult } from './bench-result.ts'
@@ -26,9 +27,11 @@ export function committedHead(root = PROJECT_ROOT): string {
 export function describeOccasion(): Pick<Recording, 'date' | 'machine'> {
   const facts = collectRunFacts({})
   const fact = (wanted: string) => facts.find(({ name }) => name === wanted)?.value
+  // Processors of one name differ in their vector instructions, which decide the highest rates.
+  const kernel = activeSignatureKernel().name
   return {
     date: new Date().toISOString().slice(0, 10),
-    machine: `${fact('processor')}, Node ${fact('Node.js')}`,
+    machine: `${fact('processor')}, Node ${fact('Node.js')}, signature kernel ${kernel}`,
   }
 }
 

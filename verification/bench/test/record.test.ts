@@ -1,4 +1,5 @@
 import type { LoadResult } from '@shardnet/load-generator'
+import { activeSignatureKernel } from '@shardnet/node/signatures'
 import assert from 'node:assert/strict'
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -96,7 +97,11 @@ test('the table of the platform has a column for each size, with the worse of it
     ['Longest time until a load begins, s', '25', '250'],
     ['Slowest query of the Overview, s', '0.25', '0.25'],
   ])
-  assert.ok(machine.endsWith(`, Node ${process.versions.node}`), machine)
+  const kernel = activeSignatureKernel().name
+  assert.ok(
+    machine.endsWith(`, Node ${process.versions.node}, signature kernel ${kernel}`),
+    machine,
+  )
 })
 
 test('the row of a peer says which system is better, also if that is the peer', () => {
