@@ -74,6 +74,10 @@ export const Recovery = z.strictObject({
     .nullable()
     .optional()
     .describe('Whether a write after the load came into a block; null if none could be made.'),
+  unreadBlock: z
+    .strictObject({ height: count, problem: z.string() })
+    .optional()
+    .describe('The block that could not be read, so that it or a later one may have that write.'),
   reached: count.describe('Number of endpoints that did.'),
   lagging: z
     .array(

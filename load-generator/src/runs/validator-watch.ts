@@ -174,11 +174,7 @@ export class ValidatorWatch {
     const finalized = Math.max(load.finalized, ...(await this.#readFinalized(honest)).values())
     // A block's signatures are complete only in the next one.
     const readBlocks = this.#votes === null || load.isIdle ? 0 : 1
-    const { height, lacking, fork, hasWritten } = await this.#awaitNewBlock(
-      load,
-      readBlocks,
-      mayWait,
-    )
+    const { height, lacking, fork, write } = await this.#awaitNewBlock(load, readBlocks, mayWait)
     const reached = honest.filter((each) => lacking.every(({ endpoint }) => endpoint !== each))
     let slow = reached
     for (; ; await delay(RECOVERY_POLL_MS)) {
@@ -193,7 +189,7 @@ export class ValidatorWatch {
       if (fork === null && waitsFor.length > 0 && mayWait(waitsFor)) continue
       const recovery = {
         height,
-        hasWritten,
+        ...write,
         reached: reached.length,
         lagging: await Promise.all(lacking.map((each) => this.#examine(each))),
         behind,
@@ -271,7 +267,8 @@ export class ValidatorWatch {
     const hasWritten = (await writing) ?? null
     this.#writtenHeight = probe?.writtenHeight ?? null
     chain.broken?.throwIfAborted()
-    return { ...found, hasWritten }
+    const unreadBlock = hasWritten === false ? probe?.unread : null
+    return { ...found, write: { hasWritten, ...(unreadBlock && { unreadBlock }) } }
   }
 
   #endpoint(validator: number): Endpoint {

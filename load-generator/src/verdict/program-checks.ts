@@ -79,7 +79,11 @@ export function judgeRecovery(run: JudgedRun): Judgement {
 
 /** Judges the write after the load, without which new blocks may be empty for good. */
 function judgeLastWrite(run: JudgedRun, within: string): readonly Finding[] {
-  const { hasWritten } = recoveryOf(run)
+  const { hasWritten, unreadBlock } = recoveryOf(run)
+  if (unreadBlock !== undefined)
+    return findIf(true, 'undecided', 'unreadBlock', () => {
+      return `Block ${unreadBlock.height} could not be read (${unreadBlock.problem}), so nothing shows that the chain took a new transaction after the load`
+    })
   const { events, window, chain, counts, search } = run.figures
   const hasLateFault = events.some(
     ({ kind, atMs, untilMs = atMs }) => kind === 'fault' && untilMs >= window.toMs,

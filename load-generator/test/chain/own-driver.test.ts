@@ -26,6 +26,8 @@ class Log {
   adds = (_count: number): string[] => []
   /** Whether a node refuses writes, as a follower may. */
   refuses = (_node: string) => false
+  /** Whether a node answers the request for a block with an error. */
+  withholds = (_node: string, _height: number) => false
   /** Runs where a program's faults end. */
   onLoadEnd = (): unknown => undefined
   /** The head that a node shows. */
@@ -37,6 +39,8 @@ class Log {
     const server = createServer((request, response) => {
       const [, node = '', method, word = ''] = (request.url ?? '').split('/')
       if (method === 'put' && this.refuses(node)) return void response.writeHead(503).end()
+      if (method === 'block' && this.withholds(node, Number(word)))
+        return void response.writeHead(500).end()
       if (method === 'put' && !this.drops(this.puts.push(word)))
         this.ids.push(word, ...this.adds(this.puts.length))
       const ids = method === 'block' ? [this.shows(node, Number(word)) ?? []].flat() : []
@@ -342,8 +346,23 @@ describe('the recovery of a system that makes blocks on demand', { concurrency: 
     empty.shows = () => undefined
     for (const log of [still, empty]) {
       const { recovery } = await recover(context, log, 3)
-      assert.deepEqual([recovery.reached, recovery.hasWritten], [2, false])
+      const { reached, hasWritten, unreadBlock } = recovery
+      assert.deepEqual([reached, hasWritten, unreadBlock], [2, false, undefined])
     }
+  })
+
+  test('asks another node for the block of the write, and tells if none gives it', async (context) => {
+    const [one, all] = [new Log(), new Log()]
+    for (const log of [one, all]) log.adds = () => ['', '']
+    one.withholds = (node, height) => node === '0' && height === 6
+    all.withholds = (_, height) => height === 6
+    const outcomes = [await recover(context, one), await recover(context, all, 6)].map(
+      ({ recovery }) => [recovery.reached, recovery.hasWritten, recovery.unreadBlock?.height],
+    )
+    assert.deepEqual(outcomes, [
+      [2, true, undefined],
+      [2, false, 6],
+    ])
   })
 })
 

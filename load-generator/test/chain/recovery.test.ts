@@ -38,6 +38,11 @@ test('a chain whose validators agree has not recovered unless it orders a new wr
   assert.deepEqual(judge(false, false, 61_000), ['failed', ['noWrite']])
 })
 
+test('a block that may have the write and cannot be read does not accuse the chain', () => {
+  const unreadBlock = { height: 69, problem: 'HTTP 500' }
+  assert.deepEqual(judge(false, false, 30_000, { unreadBlock }), ['undecided', ['unreadBlock']])
+})
+
 test('without a write, a late fault leaves a chain with blocks on demand undecided', () => {
   assert.deepEqual(judge(null, true, 61_000), ['undecided', ['noNewBlock']])
   assert.deepEqual(judge(null, true, 30_000), ['passed', []])

@@ -18,6 +18,8 @@ const AFTER_LOAD = { index: 1_000_000_000, of: 1 }
 export class WriteProbe {
   /** The height of the block that has one of the writes; null until that was read. */
   writtenHeight: number | null = null
+  /** The next block to search for the writes, if the last attempt to read it failed. */
+  unread: { readonly height: number; readonly problem: string } | null = null
   readonly #chain: Chain
   readonly #endpoints: readonly Endpoint[]
   readonly #next: (attempt: number) => Encoded | null | undefined
@@ -26,6 +28,7 @@ export class WriteProbe {
   /** The height of the last block that has none of the writes; null until a node has answered. */
   #height: number | null = null
   #attempts = 0
+  #failedReads = 0
   #dueMs = 0
 
   /** Creates a probe for a chain's nodes; null if there is nothing to write. */
@@ -76,19 +79,29 @@ export class WriteProbe {
     return wasTaken && kind === 'nonceUsed'
   }
 
-  /** Reads the unread blocks of the node that has the most. Returns whether one has a write. */
+  /** Reads the blocks that any node has gained. Returns whether one has a write. */
   async #readNewBlocks(): Promise<boolean> {
     const reads = this.#endpoints.map(async (endpoint) => {
       const head = await awaitAnswerBriefly(this.#chain.head(endpoint))
       return head instanceof RpcError ? [] : [{ endpoint, head }]
     })
-    const [best] = (await Promise.all(reads)).flat().sort((a, b) => b.head - a.head)
+    const nodes = (await Promise.all(reads)).flat().sort((a, b) => b.head - a.head)
+    const [best] = nodes
     if (best === undefined) return false
     for (this.#height ??= best.head; this.#height < best.head; this.#height++) {
-      const ids = await awaitAnswerBriefly(this.#readIds(best.endpoint, this.#height + 1))
-      if (ids instanceof RpcError) return false
+      const height = this.#height + 1
+      // After a failed read, the next node that has the block is asked.
+      const holders = nodes.filter(({ head }) => head >= height)
+      const { endpoint } = holders[this.#failedReads % holders.length] ?? best
+      const ids = await awaitAnswerBriefly(this.#readIds(endpoint, height))
+      if (ids instanceof RpcError) {
+        this.#failedReads++
+        this.unread = { height, problem: ids.message }
+        return false
+      }
+      this.unread = null
       if (!ids.some((id) => this.#ids.has(id))) continue
-      this.writtenHeight = this.#height + 1
+      this.writtenHeight = height
       return true
     }
     return false
