@@ -3,4 +3,4 @@
 type Errors = Readonly<Record<'median' | 'p99' | 'cpu', number>>
 
 /** The model's largest errors in docs/reference/benchmarks.md, in percent; null if it has none. */
-export const MODEL_ERRORS: Errors | null = { median: 57, p99: 71, cpu: 24 }
+export const MODEL_ERRORS: Errors | null = { median: 35, p99: 61, cpu: 6 }
