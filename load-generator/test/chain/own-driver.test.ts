@@ -352,7 +352,8 @@ describe('the recovery of a system that makes blocks on demand', { concurrency: 
   })
 
   test('asks another node for the block of the write, and tells if none gives it', async (context) => {
-    const [one, all] = [new Log(), new Log()]
+    const one = new Log()
+    const all = new Log()
     for (const log of [one, all]) log.adds = () => ['', '']
     one.withholds = (node, height) => node === '0' && height === 6
     all.withholds = (_, height) => height === 6
