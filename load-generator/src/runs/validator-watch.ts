@@ -267,7 +267,7 @@ export class ValidatorWatch {
     const hasWritten = (await writing) ?? null
     this.#writtenHeight = probe?.writtenHeight ?? null
     chain.broken?.throwIfAborted()
-    const unreadBlock = hasWritten === false ? probe?.unread : null
+    const unreadBlock = hasWritten === false ? probe?.unreadBlock : null
     return { ...found, write: { hasWritten, ...(unreadBlock && { unreadBlock }) } }
   }
 

@@ -18,8 +18,8 @@ const AFTER_LOAD = { index: 1_000_000_000, of: 1 }
 export class WriteProbe {
   /** The height of the block that has one of the writes; null until that was read. */
   writtenHeight: number | null = null
-  /** The next block to search for the writes, if the last attempt to read it failed. */
-  unread: { readonly height: number; readonly problem: string } | null = null
+  /** The new block that the probe could not read, with the error; null once it has been read. */
+  unreadBlock: { readonly height: number; readonly problem: string } | null = null
   readonly #chain: Chain
   readonly #endpoints: readonly Endpoint[]
   readonly #next: (attempt: number) => Encoded | null | undefined
@@ -79,7 +79,7 @@ export class WriteProbe {
     return wasTaken && kind === 'nonceUsed'
   }
 
-  /** Reads the blocks that any node has gained. Returns whether one has a write. */
+  /** Searches the chain's new blocks for the probe's transactions. Returns whether it found one. */
   async #readNewBlocks(): Promise<boolean> {
     const reads = this.#endpoints.map(async (endpoint) => {
       const head = await awaitAnswerBriefly(this.#chain.head(endpoint))
@@ -96,10 +96,10 @@ export class WriteProbe {
       const ids = await awaitAnswerBriefly(this.#readIds(endpoint, height))
       if (ids instanceof RpcError) {
         this.#failedReads++
-        this.unread = { height, problem: ids.message }
+        this.unreadBlock = { height, problem: ids.message }
         return false
       }
-      this.unread = null
+      this.unreadBlock = null
       if (!ids.some((id) => this.#ids.has(id))) continue
       this.writtenHeight = height
       return true
