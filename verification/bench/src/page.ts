@@ -38,7 +38,7 @@ export function renderBenchmarks(load: Load): string {
   }
   const introduction = [
     '`npm run bench -- --page` runs every command of this page and records it.',
-    'Repeated figures are shown as median (range).',
+    'Repeated figures are shown as median (range), and as means beside a ratio.',
     ...shared,
   ]
   const sections = questions.flatMap(renderQuestion)
